@@ -1,5 +1,6 @@
 import { type CallOptions, type ReadOptions, Resource, type TransactionParts, type WaitOptions } from '@copycat/core'
 import { batchMeter, callRules, decodeField, readRules } from '@copycat/kit'
+import type { Command } from '@copycat/protocol'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkList, checkOptions, ConfigurationError, CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 import type { JobPrecondition } from './client/attempt.ts'
@@ -53,6 +54,7 @@ import { groupCommandOf, settingsCommandOf } from './formats/retired/fallbacks.t
 import { ReadSchedule, SetSchedule, Unschedule } from './formats/schedule-operations.ts'
 import { type BulkCommand, CancelJobs, PromoteJobs, RemoveJobs, RetryJobs } from './formats/selection-operations.ts'
 import { settingsChangeInput, withoutEarlyDefaults } from './formats/settings.ts'
+import { RetryFrom } from './formats/step-operations.ts'
 import { decodeError } from './formats/stored-error.ts'
 import type {
   AddedJob,
@@ -74,6 +76,7 @@ import type {
   JobQueueSettingsChange,
   JobQueueView,
   JobReference,
+  JobRetryOptions,
   JobRunOptions,
   JobState,
   JobWorker,
@@ -325,12 +328,17 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
   }
 
   /**
-   * Moves a failed job back to `waiting`. It keeps its id and steps, including their stored errors, and its attempt count is
-   * reset. Returns false if no failed job has this id, or if another job now has its key.
+   * Moves a failed job back to `waiting`. It keeps its id and steps, including the errors that other steps have followed, and its
+   * attempt count is reset. Returns false if no failed job has this id, if another job now has its key, or if its clean-up was
+   * added and `from` is missing.
+   * @throws (rejects) `COPYCAT_APPLICATION` if the job can't go on from that step.
    */
-  async retry(id: number, options?: CallOptions): Promise<boolean> {
-    checkOptions(options, callRules, 'retry(options)')
-    return this.submit(new Retry(selectorOfId('retry', id)), options)
+  async retry(id: number, options: JobRetryOptions = {}): Promise<boolean> {
+    checkOptions(options, { ...callRules, from: checkName }, 'retry(options)')
+
+    const selector = selectorOfId('retry', id)
+    const command = options.from === undefined ? new Retry(selector) : new RetryFrom({ id, step: options.from })
+    return this.submit<Command<boolean>>(command, callOptionsOf(options))
   }
 
   /** Removes a finished job, such as a failed one. Returns false if no such job has this id. */

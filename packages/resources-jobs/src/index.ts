@@ -31,4 +31,4 @@ export type {
   ScheduleInfo,
   WorkOptions,
 } from './job-types.ts'
-export type { FinishedChild, FinishedChildren, JobMessage, JobStop, StepOptions } from './workflow-types.ts'
+export type { FinishedChild, FinishedChildren, JobMessage, JobStop, StepInfo, StepOptions } from './workflow-types.ts'

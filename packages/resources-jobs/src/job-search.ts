@@ -15,14 +15,15 @@ export function containsText({ id, name, key, group, error, failures, data, resu
   // The text may be part of a string, which is printed with escapes, or be copied from a value as it is printed on several lines.
   const spellings = [wanted, JSON.stringify(wanted).slice(1, -1), wanted.replaceAll('": ', '":')]
   return [data, result].some((value) => {
-    const printed = value === undefined ? '' : displayValue(value, maxSearchedLength).toLowerCase()
+    const printed = value === undefined || typeof value === 'symbol' ? '' : displayValue(value, maxSearchedLength).toLowerCase()
     return spellings.some((spelling) => printed.includes(spelling))
   })
 }
 
-/** Whether the queue may have dropped a job's data. It can't be told from data that was `undefined` to begin with. */
-export function mayHaveDroppedData({ state, data, decodeFailure }: JobInfo<unknown, unknown>): boolean {
-  return data === undefined && decodeFailure === undefined && (state === 'completed' || state === 'cancelled')
+/** Whether the queue may have dropped a job's data. Before revision 4, that looks like data which was `undefined` all along. */
+export function mayHaveDroppedData({ state, data, isDataDropped, steps, decodeFailure }: JobInfo<unknown, unknown>): boolean {
+  const isFinished = state === 'completed' || state === 'cancelled'
+  return isDataDropped ?? (data === undefined && decodeFailure === undefined && isFinished && steps.length === 0)
 }
 
 /** An error, followed by its causes. */

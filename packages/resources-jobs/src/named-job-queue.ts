@@ -2,6 +2,7 @@ import type { CallOptions, ResourceContext, ResourceType } from '@copycat/core'
 import { DistributedJobQueue } from './distributed-job-queue.ts'
 import type {
   AddedJob,
+  CleanupJob,
   Job,
   JobHandler,
   JobOptions,
@@ -54,6 +55,10 @@ export interface NamedJob<Jobs extends JobKinds<Jobs>, Name extends keyof Jobs &
   addChildren(step: string, jobs: Iterable<NewNamedJob<Jobs>>): Promise<void>
   /** Lets the job be passed to a function that takes a `Job` with its data. */
   addChildren(step: string, jobs: never): Promise<void>
+  /** Like {@link Job.addCleanup}, for a job with any of the queue's names. */
+  addCleanup(step: string, job: NewNamedJob<Jobs> & CleanupJob<unknown>): Promise<void>
+  /** As for {@link addChildren}. */
+  addCleanup(step: string, job: never): Promise<void>
 }
 
 /**

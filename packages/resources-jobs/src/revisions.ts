@@ -67,6 +67,14 @@ const introducedBy = {
   chargedSearches: 4,
   /** Jobs can be listed across states, and by their parent. */
   listsById: 4,
+  /** A job can have more and larger steps, which workers and views read in pages. */
+  longWorkflows: 4,
+  /** Steps have their kinds and times, and a finished job with steps keeps them, its data and its key. */
+  histories: 4,
+  /** A handler can store jobs that are added if its own fails or is cancelled. */
+  cleanups: 4,
+  /** A job can start afresh with new data, and a failed one can be retried from a step. */
+  restarts: 4,
 } as const
 
 export type QueueRule = keyof typeof introducedBy

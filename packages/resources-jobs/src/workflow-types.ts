@@ -45,6 +45,32 @@ export interface StepOptions {
 }
 
 /**
+ * Which method of a job has stored a step. `message` and `children` are the waits for them.
+ * @inline
+ */
+export type StepKind = 'step' | 'sleep' | 'message' | 'addChildren' | 'children' | 'addCleanup' | 'withdrawCleanup'
+
+/**
+ * A stored step. Dates are milliseconds since 1970, by the cluster's clock. A step that was stored before revision 4, or by a
+ * worker of an earlier release, has no kind, dates or attempts.
+ * @experimental
+ */
+export interface StepInfo {
+  readonly name: string
+  readonly value: unknown
+  /** Present if its error is final. */
+  readonly error?: JobError
+  /** Only a wait has `timedOut`, and only a sleep is `unfinished`. */
+  readonly outcome: 'completed' | 'failed' | 'timedOut' | 'unfinished'
+  readonly kind?: StepKind
+  /** When its first attempt began. */
+  readonly startedAt?: number
+  readonly endedAt?: number | undefined
+  /** How many attempts have failed in it, and the one that has succeeded. */
+  readonly attempts?: number
+}
+
+/**
  * An error with which Copycat stops a handler, and the reason of its `signal`. Only a `cancel` is sure to end the job.
  * @experimental
  */

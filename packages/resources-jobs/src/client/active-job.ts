@@ -1,7 +1,7 @@
 import type { Precondition } from '@copycat/core'
 import type { Duration } from '@copycat/utils'
 import type { Assignment } from '../formats/job-records.ts'
-import type { ChildJob, Job } from '../job-types.ts'
+import type { ChildJob, CleanupJob, Job } from '../job-types.ts'
 import type { ChildWaitOptions, MessageWaitOptions } from '../workflow-types.ts'
 import type { AttemptFlow } from './attempt-flow.ts'
 import type { AttemptWaits } from './attempt-waits.ts'
@@ -14,6 +14,8 @@ export interface JobControls extends Pick<
   'id' | 'token' | 'signal' | 'updateProgress' | 'suspended' | 'snooze' | 'sleep' | 'precondition'
 > {
   readCount(): number
+  askIfReplaying(): boolean
+  restart(data: unknown): void
   openFlow(): AttemptFlow
   openWaits(): AttemptWaits
 }
@@ -43,6 +45,9 @@ export class ActiveJob<T> implements Job<T> {
     this.#controls.openWaits().children.addChildren(step, jobs)
   readonly waitForChildren = ((step: string, options?: ChildWaitOptions) =>
     this.#wait(step, () => this.#controls.openWaits().children.waitForChildren(step, options))) as Job<T>['waitForChildren']
+  readonly addCleanup = (step: string, job: CleanupJob<unknown>): Promise<void> => this.#controls.openFlow().addCleanup(step, job)
+  readonly withdrawCleanup = (step: string): Promise<void> => this.#controls.openFlow().withdrawCleanup(step)
+  readonly restart = ((data: unknown) => this.#controls.restart(data)) as Job<T>['restart']
   readonly precondition = (): Precondition => this.#controls.precondition()
   /** A `#private` field, so that it does not appear when the application logs the job. */
   readonly #controls: JobControls
@@ -73,6 +78,10 @@ export class ActiveJob<T> implements Job<T> {
 
   get signal(): AbortSignal {
     return this.#controls.signal
+  }
+
+  get isReplaying(): boolean {
+    return this.#controls.askIfReplaying()
   }
 
   get suspended(): Promise<never> {

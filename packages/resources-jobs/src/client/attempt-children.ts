@@ -52,7 +52,7 @@ export class AttemptChildren {
       const name = batchNameOf(step, part)
       const earlier = progress
       const add = (): Promise<BatchProgress> => this.addBatch(name, (batches ??= this.batchesOf(step, jobs, earlier)))
-      progress = await owner.runStep(name, add, true)
+      progress = await owner.runStep(name, add, 'addChildren')
     }
   }
 
@@ -64,7 +64,7 @@ export class AttemptChildren {
       return waitTimeoutOf(options?.timeout)
     })
 
-    const { timeoutNumber = 0, ...counts } = await owner.runAlone(step, () => this.ask(step, timeout), false)
+    const { timeoutNumber = 0, ...counts } = await owner.runAlone(step, () => this.ask(step, timeout), 'children')
 
     const before = this.covered
     if (timeoutNumber === 0) this.covered = counts

@@ -1,13 +1,18 @@
 import { checkArgumentCount, type HeldLock, heldLocks } from '@copycat/kit'
 import type { UnrecoverableError } from '../errors.ts'
-import { limits } from '../formats/fields.ts'
-import type { Assignment } from '../formats/job-records.ts'
-import type { StepOptions } from '../workflow-types.ts'
+import { stepLimits } from '../formats/step-records.ts'
+import type { CleanupJob } from '../job-types.ts'
+import type { StepKind, StepOptions } from '../workflow-types.ts'
+import type { WorkerAssignment } from './assignments.ts'
 import { AttemptSteps, type StepCall, type StepOwner } from './attempt-steps.ts'
+import { derivedNameOf } from './child-batches.ts'
+import { checkName } from './job-options.ts'
+import { cleanupSpecOf } from './job-values.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import { afterReactions } from './replay-order.ts'
 import { stepPolicyOf } from './step-policy.ts'
 import type { StepScopes } from './step-scopes.ts'
+import type { CleanupEffects } from './step-store.ts'
 import { isUnrecoverable } from './thrown-value.ts'
 import { StillWaiting, WillRetry } from './unsettled.ts'
 import { watchAwaits } from './watched-promise.ts'
@@ -58,7 +63,7 @@ export class AttemptFlow {
   hasSkippedStep = false
   private readonly owner: FlowOwner
   private readonly host: FlowHost
-  private readonly assignment: Assignment
+  private readonly assignment: WorkerAssignment
   private readonly openWaits = new Set<OpenWait>()
   /** The failure for a call that has overlapped an open wait. */
   private overlap: UnrecoverableError | undefined
@@ -68,11 +73,11 @@ export class AttemptFlow {
   /** The locks around the calls that will never settle. Undefined: there is no such call. */
   private stranded: HeldLock[] | undefined
 
-  constructor(owner: FlowOwner, host: FlowHost, assignment: Assignment) {
+  constructor(owner: FlowOwner, host: FlowHost, assignment: WorkerAssignment) {
     this.owner = owner
     this.host = host
     this.assignment = assignment
-    this.steps = new AttemptSteps(owner, host.queue, host.log, host.scopes, assignment.steps)
+    this.steps = new AttemptSteps(owner, host.queue, host.log, host.scopes, assignment)
   }
 
   /** Whether some code of the handler will never go on. */
@@ -88,17 +93,41 @@ export class AttemptFlow {
         checkArgumentCount('step(name, fn, options?)', call.length, 0, 3)
         return options === undefined ? undefined : stepPolicyOf(options, this.assignment.spec)
       })
-      return this.begin(policy === undefined ? { name, fn: fn as () => V, isStoredByFn: false } : { name, fn, policy })
+      return this.begin(policy === undefined ? { name, fn: fn as () => V, kind: 'step' } : { name, fn, policy })
     })
   }
 
   /** Runs one of Copycat's own steps. */
-  runStep<V>(name: string, fn: () => V | PromiseLike<V>, isStoredByFn: boolean): Promise<V> {
-    return this.guard(name, () => this.begin({ name, fn, isStoredByFn }))
+  runStep<V>(name: string, fn: () => V | PromiseLike<V>, kind: StepKind): Promise<V> {
+    return this.guard(name, () => this.begin({ name, fn, kind }))
+  }
+
+  /** Implements `Job.addCleanup`. */
+  addCleanup(name: string, job: CleanupJob<unknown>): Promise<void> {
+    return this.guard(name, () => {
+      const cleanup = this.steps.validate(() => {
+        checkName('addCleanup(step)', name)
+        return cleanupSpecOf(this.host.queue.context, job)
+      })
+      return this.changeCleanups(name, 'addCleanup', { cleanup })
+    })
+  }
+
+  /** Implements `Job.withdrawCleanup`. */
+  withdrawCleanup(step: string): Promise<void> {
+    return this.guard(step, () => {
+      this.steps.validate(() => checkName('withdrawCleanup(step)', step))
+      return this.changeCleanups(derivedNameOf(step, 'withdrawn'), 'withdrawCleanup', { withdrawn: step })
+    })
+  }
+
+  private changeCleanups(name: string, kind: StepKind, effects: CleanupEffects): Promise<void> {
+    this.steps.require('cleanups', 'a job can have clean-ups')
+    return this.begin({ name, fn: () => undefined, kind, effects })
   }
 
   /** Runs the step of a sleep or wait. Call it at once from {@link wait}. */
-  runAlone<V>(name: string, fn: () => V | PromiseLike<V>, isStoredByFn: boolean): Promise<V> {
+  runAlone<V>(name: string, fn: () => V | PromiseLike<V>, kind: StepKind): Promise<V> {
     const { steps } = this
     this.checkMayBegin(name)
     this.checkHoldsNothing(name)
@@ -106,7 +135,7 @@ export class AttemptFlow {
 
     // The failed step would have ended before this wait began.
     if (this.retried !== undefined) throw new WillRetry(this.retried.error)
-    return steps.run({ name, fn, isStoredByFn })
+    return steps.run({ name, fn, kind })
   }
 
   /** @param start begins a sleep or wait, and throws {@link StillWaiting} if that goes on. */
@@ -186,7 +215,7 @@ export class AttemptFlow {
 
       // No job has this many steps, so a loop is catching the errors, and would block the event loop for good.
       const isRefusal = owner.isPaused || (owner.interruption ?? steps.replay.failure ?? steps.replay.misuse) !== undefined
-      if (!isRefusal || ++this.refusals <= limits.steps) throw error
+      if (!isRefusal || ++this.refusals <= stepLimits.count) throw error
 
       owner.leave({ kind: 'loop', error })
       return this.strand()
@@ -242,7 +271,7 @@ export class AttemptFlow {
 
     const [wait] = this.openWaits
     const error = steps.replay.fail(name, `was called after '${wait!.name}' had suspended the job, but ${overlapAdvice}`)
-    if (++this.refusals <= limits.steps && (await owner.failLate(error))) throw error
+    if (++this.refusals <= stepLimits.count && (await owner.failLate(error))) throw error
     return this.strand()
   }
 

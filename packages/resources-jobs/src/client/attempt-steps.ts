@@ -3,10 +3,12 @@ import { trackLocks } from '@copycat/kit'
 import { type Command, type ResultOf, UnknownOperationError } from '@copycat/protocol'
 import { checkCallback, CopycatError } from '@copycat/utils'
 import { limits } from '../formats/fields.ts'
-import type { Step } from '../formats/job-records.ts'
 import type { AttemptCounts } from '../formats/step-operations.ts'
+import { stepLimitsAt } from '../formats/step-records.ts'
 import type { AttemptId } from '../formats/worker-operations.ts'
-import { revisionOf } from '../revisions.ts'
+import { hasQueueRule, type QueueRule, revisionOf } from '../revisions.ts'
+import type { StepKind } from '../workflow-types.ts'
+import type { WorkerAssignment } from './assignments.ts'
 import { checkName } from './job-options.ts'
 import { decodeValue, encodeValue } from './job-values.ts'
 import type { QueueConnection } from './queue-connection.ts'
@@ -15,7 +17,7 @@ import { decodeStepError } from './step-errors.ts'
 import type { StepPolicy } from './step-policy.ts'
 import { StepReplay, type StoredOutcome } from './step-replay.ts'
 import type { StepScopes } from './step-scopes.ts'
-import { StepStore } from './step-store.ts'
+import { type CleanupEffects, StepStore } from './step-store.ts'
 import { StepTries } from './step-tries.ts'
 import { messageOf } from './thrown-value.ts'
 import { StillWaiting } from './unsettled.ts'
@@ -40,13 +42,11 @@ export interface StepOwner extends AttemptId {
 
 /** A step that the handler has called. */
 export type StepCall<V> =
-  | {
-      readonly name: string
-      readonly fn: () => V | PromiseLike<V>
-      /** Whether `fn` stores the step itself, by a command that it passes to `AttemptSteps.submit`. */
-      readonly isStoredByFn: boolean
-    }
+  | { readonly name: string; readonly fn: () => V | PromiseLike<V>; readonly kind: StepKind; readonly effects?: CleanupEffects }
   | { readonly name: string; readonly fn: (signal: AbortSignal) => V | PromiseLike<V>; readonly policy: StepPolicy }
+
+/** The steps whose functions store them, by a command that they pass to `AttemptSteps.submit`. */
+const storedByFunction: readonly StepKind[] = ['message', 'addChildren']
 
 /** Runs and stores the steps of one attempt, as its {@link StepReplay} decides. */
 export class AttemptSteps {
@@ -62,11 +62,14 @@ export class AttemptSteps {
   /** Resolves when the errors that the handler has acted on are stored. No step starts before that. */
   private storingErrors: Promise<void> | undefined
 
-  constructor(owner: StepOwner, queue: QueueConnection, log: WorkerLog, scopes: StepScopes, stored: readonly Step[]) {
+  constructor(owner: StepOwner, queue: QueueConnection, log: WorkerLog, scopes: StepScopes, assignment: WorkerAssignment) {
     this.owner = owner
     this.queue = queue
     this.scopes = scopes
-    this.replay = new StepReplay(owner, queue.context.serializer, stored)
+    this.replay = new StepReplay(owner, queue.context.serializer, assignment.steps, {
+      reached: assignment.reached,
+      maxSteps: stepLimitsAt(queue.client.revision).count,
+    })
     this.store = new StepStore(owner, queue, log, this.replay)
     this.tries = new StepTries(owner, { queue, log }, this.replay, this.store)
   }
@@ -109,18 +112,23 @@ export class AttemptSteps {
     if (decision.kind === 'refuse') throw decision.error
     if (decision.kind !== 'run') return this.repeat(decision)
 
+    const { asks } = this.replay.progress
     const result = this.execute(call)
     this.running.set(name, Promise.allSettled([result]))
     try {
       return await result
     } finally {
       this.running.delete(name)
+      this.replay.progress.onNewStepEnded(asks)
     }
   }
 
-  /** Sends a command of a step until it is answered, or the attempt is interrupted. No handler can catch a refusal for good. */
-  async submit<C extends Command<unknown>>(name: string, command: C): Promise<ResultOf<C>> {
-    const answer = this.queue.submitWithRetry(command, true)
+  /**
+   * Sends a command of a step until it is answered, or the attempt is interrupted. No handler can catch a refusal for good.
+   * @param waitsForRoom whether a quota is waited out, as when a step is stored.
+   */
+  async submit<C extends Command<unknown>>(name: string, command: C, waitsForRoom: boolean = false): Promise<ResultOf<C>> {
+    const answer = waitsForRoom ? this.store.submitWhenThereIsRoom(name, command) : this.queue.submitWithRetry(command, true)
     this.store.delayReportUntil(answer)
     await this.whenAnswered(answer)
 
@@ -142,6 +150,10 @@ export class AttemptSteps {
     // This includes a quota. Waiting for room could last for ever, because the outcomes of the job's family may be what fills it.
     this.replay.misuse ??= { error }
     return error
+  }
+
+  private lost(): Error {
+    return this.owner.interruption ?? new LockLostError(`this worker has lost ${this.owner.description}`)
   }
 
   private checkMayStart(): void {
@@ -176,7 +188,7 @@ export class AttemptSteps {
   private async execute<V>(call: StepCall<V>): Promise<V> {
     const { owner, replay, order } = this
     const { name } = call
-    if ('policy' in call) this.validate(() => this.checkHasPolicies())
+    if ('policy' in call) this.require('stepAttempts', 'a step can have options')
 
     // Steps that are called together with a stored one do not follow its error.
     const { unsettled } = replay
@@ -189,6 +201,7 @@ export class AttemptSteps {
       this.checkMayStart()
     }
 
+    this.store.onStarted(name, 'policy' in call ? 'step' : call.kind)
     if ('policy' in call)
       return this.storeValue(name, await this.tries.run(name, call.policy, (signal) => this.callInside(() => call.fn(signal))))
 
@@ -199,7 +212,7 @@ export class AttemptSteps {
       throw owner.isPaused || error instanceof StillWaiting ? error : replay.onThrown(name, error, owner.interruption)
     }
 
-    return call.isStoredByFn ? value : this.storeValue(name, value)
+    return storedByFunction.includes(call.kind) ? value : this.storeValue(name, value, call.effects)
   }
 
   /** A lock that the function takes is its own affair, and keeps no later wait from suspending the job. */
@@ -207,11 +220,12 @@ export class AttemptSteps {
     return this.scopes.run(this.owner, () => trackLocks(fn))
   }
 
-  private checkHasPolicies(): void {
-    if (this.store.countsFailures) return
-
-    const revision = revisionOf('stepAttempts')
-    throw new UnknownOperationError(`a step can have options only after the cluster has switched to revision ${revision}`)
+  /** Fails the attempt unless the cluster has switched to the revision of a rule. */
+  require(rule: QueueRule, feature: string): void {
+    this.validate(() => {
+      if (!hasQueueRule(this.queue.client.revision, rule))
+        throw new UnknownOperationError(`${feature} only after the cluster has switched to revision ${revisionOf(rule)}`)
+    })
   }
 
   /** Before the step `next` starts, checks the path after replayed errors, and stores the errors of the `failed` steps. */
@@ -230,13 +244,13 @@ export class AttemptSteps {
     // One command stores them all, because a replay needs every one of them to reach `next`.
     const steps = errors.map(({ name, encoded }) => ({ name, value: encodeValue(context, encoded, 'its error'), next }))
     const isStored = await this.store.store(steps)
-    if (!isStored) throw this.owner.interruption ?? new LockLostError(`this worker has lost ${this.owner.description}`)
+    if (!isStored) throw this.lost()
 
     for (const { name } of errors) this.replay.onErrorStored(name)
   }
 
   /** Stores a step's value, and returns it as later attempts will see it. */
-  private async storeValue<V>(name: string, value: V): Promise<V> {
+  private async storeValue<V>(name: string, value: V, effects?: CleanupEffects): Promise<V> {
     const { context } = this.queue
     if (this.owner.isReleased) return value
 
@@ -249,7 +263,9 @@ export class AttemptSteps {
       throw this.store.failAsNotStorable(name, error)
     }
 
-    await this.store.store([{ name, value: encoded, next: '' }])
+    const isStored = await this.store.store([{ name, value: encoded, next: '' }], effects)
+    // The effect that a clean-up undoes must not begin without it.
+    if (!isStored && effects !== undefined) throw this.lost()
     return decoded
   }
 }

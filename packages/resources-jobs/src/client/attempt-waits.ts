@@ -1,6 +1,6 @@
 import { LockLostError } from '@copycat/core'
 import { AwaitMessage, type WaitStatus } from '../formats/workflow-operations.ts'
-import type { JobMessage, MessageWaitOptions } from '../workflow-types.ts'
+import type { JobMessage, MessageWaitOptions, StepKind } from '../workflow-types.ts'
 import { AttemptChildren } from './attempt-children.ts'
 import type { AttemptSteps, StepOwner } from './attempt-steps.ts'
 import { checkName } from './job-options.ts'
@@ -12,10 +12,10 @@ import { StillWaiting } from './unsettled.ts'
 
 /** What the waits use of their attempt. */
 export interface WaitOwner extends StepOwner {
-  /** Runs a step. With `isStoredByFn`, a command that `fn` sends has stored it. */
-  runStep<V>(name: string, fn: () => Promise<V>, isStoredByFn: boolean): Promise<V>
+  /** Runs one of Copycat's own steps. For a message or for new children, a command that `fn` sends stores it. */
+  runStep<V>(name: string, fn: () => Promise<V>, kind: StepKind): Promise<V>
   /** Runs a step that may pause the job, and so must not overlap another. */
-  runAlone<V>(name: string, fn: () => Promise<V>, isStoredByFn: boolean): Promise<V>
+  runAlone<V>(name: string, fn: () => Promise<V>, kind: StepKind): Promise<V>
   /** Lengthens a delay by as much as this process's clock is ahead. */
   byBothClocks(delay: number): number
 }
@@ -44,11 +44,11 @@ export class AttemptWaits {
     const receive = async (): Promise<JobMessage | undefined> => {
       const lengthened = timeout === undefined ? undefined : owner.byBothClocks(timeout)
       const request = { id: owner.id, token: owner.token, step, names, timeout: lengthened }
-      const { status, body } = await steps.submit(step, new AwaitMessage(request))
+      const { status, body } = await steps.submit(step, new AwaitMessage(request), true)
       this.checkDone(status)
       return steps.validate(() => decodeValue(queue.context, body))
     }
-    return owner.runAlone(step, receive, true)
+    return owner.runAlone(step, receive, 'message')
   }
 
   checkDone(status: WaitStatus): void {

@@ -20,13 +20,16 @@ export interface BatchProgress {
 
 /** The name of the step that adds a batch. Later attempts find the step by it, so it must never change. */
 export function batchNameOf(step: string, part: number): string {
-  if (part === 1) return step
+  return part === 1 ? step : derivedNameOf(step, `part ${part}`)
+}
 
-  const name = `${step} (part ${part})`
+/** The name of a step that belongs to another one. Like {@link batchNameOf}, it must never change. */
+export function derivedNameOf(step: string, suffix: string): string {
+  const name = `${step} (${suffix})`
   if (utf8Length(name) <= limits.nameBytes) return name
 
   // The hash tells apart long names that begin alike.
-  return `${cut(step, shortNameLength)} ${hashText(step, Infinity)} (part ${part})`
+  return `${cut(step, shortNameLength)} ${hashText(step, Infinity)} (${suffix})`
 }
 
 /** Divides the children of one call into batches. */

@@ -1,15 +1,21 @@
 import type { DecodeFailure, ResourceContext } from '@copycat/core'
 import { type FieldCodec, opaqueBytes, restField } from '@copycat/kit'
 import { TooLargeError } from '@copycat/protocol'
+import { checkOptions, ConfigurationError } from '@copycat/utils'
 import { encodeBorrowed } from '../formats/fields.ts'
 import { isPostponed, type JobSpec } from '../formats/job-records.ts'
-import { decodeError, parseError } from '../formats/stored-error.ts'
+import { droppedDataMark } from '../formats/step-records.ts'
+import { decodeError } from '../formats/stored-error.ts'
 import { type LinkedJob, unfinishedOf } from '../formats/workflow-records.ts'
-import type { JobInfo, JobMetadata } from '../job-types.ts'
-import { publicLimit } from './job-options.ts'
+import type { CleanupJob, JobInfo, JobMetadata } from '../job-types.ts'
+import { stepInfosOf, storyInfoOf } from './history-info.ts'
+import { publicLimit, runRules, specOf } from './job-options.ts'
 
 /** Values of up to this many bytes are decoded through the reusable buffer of `encodeBorrowed`, to avoid an allocation. */
 const maxBorrowedBytes = 128 * 1024
+
+/** No serializer takes a symbol, so a job can't be added again with it. JSON leaves it out, as it does `undefined`. */
+const droppedData = Symbol('data that the queue has dropped')
 
 const rawField: FieldCodec<string> = { write: restField.write, read: (input) => input.rest() }
 
@@ -45,6 +51,14 @@ export function readableValue<T>(context: ResourceContext, encoded: string, onEr
   }
 }
 
+/** @throws {ConfigurationError} {SerializationError} */
+export function cleanupSpecOf(context: ResourceContext, job: CleanupJob<unknown>): JobSpec {
+  checkOptions(job ?? null, { ...runRules, data: true }, 'addCleanup(job)')
+  if (!('data' in job)) throw new ConfigurationError('addCleanup(job)', job, 'must have data, as in { data, ...options }')
+
+  return specOf(encodeValue(context, job.data, 'the data'), job)
+}
+
 /** Converts `''`, which means "not set" in the stored format, to the `undefined` that applications see. */
 export function optionalText(text: string): string | undefined {
   return text === '' ? undefined : text
@@ -60,6 +74,7 @@ export function occurrenceOf({ schedule, scheduledAt }: JobSpec): JobMetadata['s
 export function infoOf<T, R>(context: ResourceContext, stored: LinkedJob): JobInfo<T, R> {
   const { job, steps, session } = stored
   const { id, spec, state, error, output } = job
+  const isDataDropped = spec.data === droppedDataMark
   let decodeFailure: DecodeFailure | undefined
   const decoded = <V>(encoded: string): V | undefined =>
     readableValue<V>(context, encoded, (cause) => {
@@ -79,7 +94,8 @@ export function infoOf<T, R>(context: ResourceContext, stored: LinkedJob): JobIn
     traceContext: optionalText(spec.traceContext),
     state,
     since: job.since,
-    data: decoded<T>(spec.data),
+    data: isDataDropped ? (droppedData as T) : decoded<T>(spec.data),
+    ...(isDataDropped && { isDataDropped }),
     attemptsMade: stored.attempts?.total ?? job.attempts,
     ...(stored.attempts && { countedAttempts: stored.attempts.counted }),
     interruptions: job.interruptions,
@@ -87,13 +103,12 @@ export function infoOf<T, R>(context: ResourceContext, stored: LinkedJob): JobIn
     session: session === 0 ? undefined : session,
     ...(job.stop !== '' && { stopReason: job.stop }),
     progress: state === 'completed' ? undefined : decoded(output),
-    steps: steps.map(({ name, value, next }) =>
-      next === '' ? { name, value: decoded(value) } : { name, value: undefined, error: parseError(String(decoded(value))) },
-    ),
+    steps: stepInfosOf(job, steps, decoded),
     error: error === '' ? undefined : decodeError(error),
     failures: stored.failures,
     result: state === 'completed' ? decoded<R>(output) : undefined,
     ...linksOf(stored),
+    ...(stored.story !== undefined && storyInfoOf(stored.story, decoded)),
   }
 
   return decodeFailure === undefined ? info : { ...info, decodeFailure }

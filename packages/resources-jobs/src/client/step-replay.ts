@@ -4,6 +4,7 @@ import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
 import { type Step, wakeUpStep } from '../formats/job-records.ts'
 import { isUnfollowed } from '../formats/step-operations.ts'
+import { ReplayProgress } from './replay-progress.ts'
 import { copyStepError, encodeStepError, findError } from './step-errors.ts'
 import { messageOf } from './thrown-value.ts'
 
@@ -12,6 +13,12 @@ export interface StoredOutcome {
   readonly kind: 'return' | 'throw'
   readonly stored: Step
   readonly position: number
+}
+
+export interface ReplayOptions {
+  /** The step at which the job has waited or failed, without storing it. */
+  readonly reached?: string | undefined
+  readonly maxSteps?: number
 }
 
 /** What the call of a step does: run its function, return or throw what is stored, or fail the job. */
@@ -33,14 +40,18 @@ export class StepReplay {
   misuse: { readonly error: unknown } | undefined
   /** The names of the steps that were stored before the job was last promoted, which has ended their sleeps. */
   readonly awakened: ReadonlySet<string>
+  readonly progress: ReplayProgress
   private readonly job: { readonly description: string }
   private readonly serializer: Serializer
   private readonly stored: ReadonlyMap<string, StoredOutcome>
   private readonly names = new Set<string>()
+  /** The step that the `failure` is about. */
+  private failedAt: string | undefined
   /** The steps that the job will have once those of this attempt are stored. */
   private count: number
-  /** The stored steps that the handler has yet to call. */
-  private unreplayed: number
+  private readonly maxSteps: number
+  /** The step at which the job has waited or failed, and the position that it would have had. */
+  private readonly reached: { readonly name: string | undefined; readonly position: number }
   /** The errors that the handler has received, by the name of their step. The next attempt would run the open steps again. */
   private readonly openErrors = new Map<string, unknown>()
   private readonly finalErrors = new Map<string, unknown>()
@@ -51,22 +62,22 @@ export class StepReplay {
   /** The steps that once followed a replayed error, and that the handler has yet to call. Each maps to the failed step. */
   private readonly expected = new Map<string, string>()
 
-  constructor(job: { readonly description: string }, serializer: Serializer, stored: readonly Step[]) {
+  constructor(job: { readonly description: string }, serializer: Serializer, stored: readonly Step[], options: ReplayOptions = {}) {
+    const { reached, maxSteps = limits.steps } = options
     this.job = job
     this.serializer = serializer
     this.stored = new Map(
       stored.map((step, position) => [step.name, { kind: step.next === '' ? 'return' : 'throw', stored: step, position }]),
     )
-    this.unreplayed = this.stored.size - Number(this.stored.has(wakeUpStep.name))
+    this.maxSteps = maxSteps
+    this.reached = { name: reached, position: stored.length }
     this.count = stored.length
+
+    const positions = stored.flatMap(({ name }, position) => (name === wakeUpStep.name ? [] : [position]))
+    this.progress = new ReplayProgress(reached === undefined ? positions : [...positions, stored.length])
 
     const lastWakeUp = stored.findLastIndex(({ name }) => name === wakeUpStep.name)
     this.awakened = new Set(stored.slice(0, lastWakeUp + 1).map(({ name }) => name))
-  }
-
-  /** Whether the job has stored steps that the handler has not called yet. */
-  get isReplaying(): boolean {
-    return this.unreplayed > 0
   }
 
   /** The steps that have failed in this attempt, and that the next one would run again. */
@@ -86,12 +97,13 @@ export class StepReplay {
 
     const stored = this.stored.get(name)
     if (stored !== undefined) {
-      this.unreplayed -= 1
+      this.progress.onReached(stored.position)
       return stored
     }
+    if (name === this.reached.name) this.progress.onReached(this.reached.position)
 
-    if (this.count >= limits.steps) {
-      const problem = `was not run, because a job can have at most ${limits.steps} steps. Split the work into several jobs`
+    if (this.count >= this.maxSteps) {
+      const problem = `was not run, because a job can have at most ${this.maxSteps} steps. Restart it now and then, or add children`
       return { kind: 'refuse', error: this.fail(name, problem) }
     }
     this.count += 1
@@ -146,6 +158,11 @@ export class StepReplay {
   /** Whether the handler has thrown the error of an exhausted step, which another attempt could only repeat. */
   isExhausted(thrown: unknown): boolean {
     return findError(new Map([...this.exhausted].map(([name, { error }]) => [name, error])), thrown) !== undefined
+  }
+
+  /** The step that is to blame for what the handler has thrown, or for the job's failure. */
+  culpritOf(thrown: unknown): string | undefined {
+    return this.failedAt ?? findError(new Map([...this.finalErrors, ...this.openErrors]), thrown)
   }
 
   /** The stored form of each open error of these steps. */
@@ -209,6 +226,7 @@ export class StepReplay {
 
   /** Makes the job fail at the end of this attempt, and returns the error for the handler. */
   fail(name: string, problem: string, options?: ErrorOptions): UnrecoverableError {
+    this.failedAt ??= name
     this.failure ??= this.errorOf(name, problem, options)
     return this.failure
   }

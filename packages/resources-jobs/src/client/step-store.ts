@@ -1,11 +1,15 @@
 import type { Command, ResultOf } from '@copycat/protocol'
 import { CopycatError } from '@copycat/utils'
 import type { UnrecoverableError } from '../errors.ts'
+import { limits } from '../formats/fields.ts'
 import type { Step } from '../formats/job-records.ts'
-import { type AttemptCounts, RecordSteps } from '../formats/step-operations.ts'
+import type { Optional } from '../formats/open-records.ts'
+import { type AttemptCounts, RecordSteps, type StepEffects, type TriedStep } from '../formats/step-operations.ts'
 import { SaveSteps } from '../formats/worker-operations.ts'
 import { hasQueueRule } from '../revisions.ts'
+import type { StepKind } from '../workflow-types.ts'
 import type { StepOwner } from './attempt-steps.ts'
+import { isText } from './job-options.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import type { StepReplay } from './step-replay.ts'
 import { messageOf } from './thrown-value.ts'
@@ -13,6 +17,9 @@ import type { WorkerLog } from './worker-log.ts'
 
 /** Milliseconds between two tries to store a step while the queue is over quota. */
 const quotaRetryDelay = 1_000
+
+/** What storing a step does to the job's clean-ups. */
+export type CleanupEffects = Pick<StepEffects, 'cleanup'> | Pick<StepEffects, 'withdrawn'>
 
 /** Sends the outcomes of an attempt's steps to the cluster. */
 export class StepStore {
@@ -22,6 +29,8 @@ export class StepStore {
   private readonly queue: QueueConnection
   private readonly log: WorkerLog
   private readonly replay: StepReplay
+  /** The steps that have run in this attempt, with their starts by the monotonic clock. */
+  private readonly started = new Map<string, { readonly kind: StepKind; readonly at: number }>()
   /** One resolver for each call of {@link untilInterrupted} that is waiting. */
   private readonly waits = new Set<(value: undefined) => void>()
 
@@ -56,9 +65,13 @@ export class StepStore {
     for (const end of this.waits) end(undefined)
   }
 
+  onStarted(name: string, kind: StepKind): void {
+    this.started.set(name, { kind, at: this.queue.client.monotonic() })
+  }
+
   /** Waits until the steps are stored or the attempt is interrupted, and returns whether they are stored. */
-  async store(steps: readonly Step[]): Promise<boolean> {
-    const saved = this.save(steps)
+  async store(steps: readonly Step[], effects?: CleanupEffects): Promise<boolean> {
+    const saved = this.save(steps, effects)
     this.delayReportUntil(saved)
 
     const isStored = await this.untilInterrupted(saved)
@@ -67,12 +80,12 @@ export class StepStore {
   }
 
   /** Returns whether the steps are stored. Never rejects. */
-  async save(steps: readonly Step[]): Promise<boolean> {
+  async save(steps: readonly Step[], effects?: CleanupEffects): Promise<boolean> {
     const { id, token } = this.owner
     const { name } = steps[0]!
     if (!this.countsFailures) return (await this.send(name, new SaveSteps({ id, token, steps }))) === true
 
-    const counts = await this.send(name, this.recordOf(steps, []))
+    const counts = await this.send(name, this.recordOf(steps, [], effects))
     if (counts !== undefined) this.owner.onCounted(counts)
     return counts !== undefined
   }
@@ -82,44 +95,63 @@ export class StepStore {
     return this.send(name, this.recordOf([], [name]))
   }
 
-  /** Tells the cluster which steps have made this attempt fail. If that is lost, the count restarts once less. */
-  noteFailures(names: readonly string[]): void {
-    if (names.length > 0 && this.countsFailures) this.queue.submit(this.recordOf([], names)).catch(() => undefined)
+  /**
+   * Tells the cluster which steps have made this attempt fail. If that is lost, the count restarts once less.
+   * @param culprit the one whose error has ended the handler. A step that was refused may have an invalid name.
+   */
+  noteFailures(names: readonly string[], culprit: string | undefined): void {
+    const effects = isText(culprit, limits.nameBytes) ? { culprit } : undefined
+    if ((names.length > 0 || effects !== undefined) && this.countsFailures)
+      this.queue.submit(this.recordOf([], names, effects)).catch(() => undefined)
   }
 
   failAsNotStorable(name: string, cause: unknown): UnrecoverableError {
-    const problem = `ran but could not be stored (${messageOf(cause)}). Return only the plain data that the job needs`
+    const problem =
+      this.started.get(name)?.kind === 'step'
+        ? `ran but could not be stored (${messageOf(cause)}). Return only the plain data that the job needs`
+        : `was refused: ${messageOf(cause)}`
     return this.replay.fail(name, problem, { cause })
   }
 
-  private recordOf(steps: readonly Step[], failed: readonly string[]): InstanceType<typeof RecordSteps> {
-    const { id, token, hasReadCount } = this.owner
-    return new RecordSteps({ id, token, steps, failed, dependsOnCount: hasReadCount })
-  }
-
-  /** Sends a command until it is answered. A quota is waited out, because giving up would run the step again. Never rejects. */
-  private async send<C extends Command<unknown>>(name: string, command: C): Promise<ResultOf<C> | undefined> {
+  /** Sends a command until it is answered. A quota is waited out, unless the attempt is interrupted. */
+  async submitWhenThereIsRoom<C extends Command<unknown>>(name: string, command: C): Promise<ResultOf<C>> {
     const { owner, queue, log } = this
-    const subject = `step '${name}' of ${owner.description}`
-
     for (let tries = 1; ; tries++) {
       try {
-        const answer = await queue.submitWithRetry(command, true)
-        if (answer === false || answer === undefined) owner.onLost()
-        return answer
+        return await queue.submitWithRetry(command, true)
       } catch (error) {
-        if (owner.interruption !== undefined || owner.isReleased) {
-          log.warn(`${subject} was not stored before the attempt was interrupted, so it may run again`, error)
-          return undefined
-        }
-        if (!CopycatError.is(error, 'COPYCAT_QUOTA')) {
-          this.failAsNotStorable(name, error)
-          return undefined
-        }
+        if (owner.interruption !== undefined || owner.isReleased || !CopycatError.is(error, 'COPYCAT_QUOTA')) throw error
 
-        if (tries === 1) log.warn(`${subject} cannot be stored yet, so the job is waiting: ${messageOf(error)}`)
+        if (tries === 1) log.warn(`${this.subjectOf(name)} cannot be stored yet, so the job is waiting: ${messageOf(error)}`)
         await new Promise<void>((resolve) => queue.context.after(quotaRetryDelay, resolve))
       }
     }
+  }
+
+  private recordOf(steps: readonly Step[], failed: readonly string[], effects?: Optional<StepEffects>): InstanceType<typeof RecordSteps> {
+    const { id, token, hasReadCount: dependsOnCount } = this.owner
+    const now = this.queue.client.monotonic()
+    const tried = (name: string): TriedStep => ({ name, duration: Math.round(now - (this.started.get(name)?.at ?? now)) })
+    const ended = steps.map((step) => ({ ...step, ...tried(step.name), kind: this.started.get(step.name)?.kind ?? 'step' }))
+
+    return new RecordSteps({ id, token, steps: ended, failed: failed.map(tried), dependsOnCount, ...effects })
+  }
+
+  /** Giving up on a quota would run the step again. Never rejects. */
+  private async send<C extends Command<unknown>>(name: string, command: C): Promise<ResultOf<C> | undefined> {
+    const { owner, log } = this
+    try {
+      const answer = await this.submitWhenThereIsRoom(name, command)
+      if (answer === false || answer === undefined) owner.onLost()
+      return answer
+    } catch (error) {
+      if (owner.interruption === undefined && !owner.isReleased) this.failAsNotStorable(name, error)
+      else log.warn(`${this.subjectOf(name)} was not stored before the attempt was interrupted, so it may run again`, error)
+      return undefined
+    }
+  }
+
+  private subjectOf(name: string): string {
+    return `step '${name}' of ${this.owner.description}`
   }
 }

@@ -12,12 +12,11 @@ import {
   withoutAsyncContext,
 } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
-import { type Assignment, assignmentField } from '../formats/job-records.ts'
+import { assignmentField } from '../formats/job-records.ts'
 import {
   type AttemptId,
   given,
   type HeldAttempt,
-  ReadAssignment,
   ReadAttempts,
   released,
   type Report,
@@ -31,6 +30,7 @@ import {
 } from '../formats/worker-operations.ts'
 import type { Job, JobHandler, JobWorker, WorkerCloseOptions, WorkOptions } from '../job-types.ts'
 import { hasQueueRule } from '../revisions.ts'
+import { readAssignment, type WorkerAssignment } from './assignments.ts'
 import { Attempt, type AttemptHost } from './attempt.ts'
 import { releaseExitedWorkers } from './exited-workers.ts'
 import type { QueueConnection } from './queue-connection.ts'
@@ -201,7 +201,11 @@ export class Worker<T, R> implements JobWorker {
 
   private handleEvent(event: unknown): void {
     const job = given.match(event)?.value
-    if (job !== undefined) return this.accept(job, job.assignment && decodeField(assignmentField, job.assignment), job.due ?? 0)
+    if (job !== undefined) {
+      const { reached, due = 0 } = job
+      const assignment = job.assignment && decodeField(assignmentField, job.assignment)
+      return this.accept(job, assignment && reached !== undefined ? { ...assignment, reached } : assignment, due)
+    }
 
     const { path } = this.queue.context
     const stop = stopped.match(event)?.value
@@ -216,7 +220,7 @@ export class Worker<T, R> implements JobWorker {
   }
 
   /** @param due the time of day for which the job has waited, 0 if it has not, or undefined if that is unknown. */
-  private accept(id: AttemptId, assignment: Assignment | undefined, due: number | undefined): void {
+  private accept(id: AttemptId, assignment: WorkerAssignment | undefined, due: number | undefined): void {
     if (this.attempts.has(id.token) || this.unreported.has(id.token)) return
 
     // Without a valid lock, the event may be stale. Discard its assignment, so that the worker checks with the cluster first.
@@ -253,9 +257,7 @@ export class Worker<T, R> implements JobWorker {
   }
 
   private async readAssignment(attempt: Attempt): Promise<void> {
-    attempt.assignment = await this.queue
-      .submitWithRetry(new ReadAssignment({ id: attempt.id, token: attempt.token }))
-      .catch((error: unknown) => void this.handleFailure(error))
+    attempt.assignment = await readAssignment(this.queue, attempt).catch((error: unknown) => void this.handleFailure(error))
 
     this.running.delete(attempt)
     if (attempt.assignment === undefined) this.giveBack(attempt)

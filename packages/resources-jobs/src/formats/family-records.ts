@@ -22,6 +22,8 @@ export const horizonField: FieldCodec<Horizon> = recordField<Horizon>({ sealed: 
 /** The latest wait of a parent for its children, which may have ended. */
 export interface LastWait {
   readonly step: string
+  /** The time of day at which it began. 0: unknown. */
+  readonly since: number
   /** How many steps the parent had before it. */
   readonly position: number
   /** What the earlier waits have told. */
@@ -49,6 +51,7 @@ export const familyAdditions: Fields<FamilyAdditions> = {
   toldTimeout: countField,
   lastWait: recordField<LastWait>({
     step: nameField,
+    since: countField,
     position: countField,
     before: horizonField,
     deadline: countField,

@@ -9,11 +9,13 @@ import {
   rangeField,
   recordField,
 } from '@copycat/kit'
+import { type AddedCleanup, addedCleanupField, type StoredCleanup, storedCleanupField } from './cleanup-records.ts'
 import { type DetailedJob, detailedJobField } from './failures.ts'
 import { familyAdditions, type FamilyAdditions, parentageAdditions, type ParentageAdditions } from './family-records.ts'
 import { limits, nameField } from './fields.ts'
 import { inputField, type JobInput } from './job-records.ts'
 import { type OpenInput, openInput, openResult, type Optional } from './open-records.ts'
+import { type NotedStep, notedStepsField } from './step-records.ts'
 import { type AttemptTally, type FailedStep, failedStepField, tallyField } from './step-operations.ts'
 import {
   type Child,
@@ -90,6 +92,16 @@ export const RestoreLink: CommandType<JobLink> = defineCommand(
 
 /** What revisions from 4 on have added to a {@link JobLink}. */
 export interface AddedLinks {
+  /** A page of steps, from the one with this number on. */
+  readonly steps: { readonly first: number; readonly steps: readonly NotedStep[] }
+  readonly restarts: number
+  readonly storedCleanup: StoredCleanup
+  /** Its `origin` is a number among the reserved ids. */
+  readonly addedCleanup: AddedCleanup
+  readonly undone: number
+  /** One that a finished job has never read. */
+  readonly keptMessage: Message
+  readonly isHistoryLost: boolean
   readonly tally: AttemptTally
   readonly failedStep: FailedStep
   readonly message: StoredMessage
@@ -106,6 +118,13 @@ export type JobDetail = Pick<JobLink, 'number'> & Optional<AddedLinks>
 export const jobDetailInput: OpenInput<JobDetail> = openInput<Pick<JobLink, 'number'>, AddedLinks>(
   recordField({ number: countField }),
   {
+    steps: { field: recordField({ first: countField, steps: notedStepsField }), rule: 'longWorkflows' },
+    restarts: { field: countField, rule: 'restarts' },
+    storedCleanup: { field: storedCleanupField, rule: 'cleanups' },
+    addedCleanup: { field: addedCleanupField, rule: 'cleanups' },
+    undone: { field: countField, rule: 'cleanups' },
+    keptMessage: { field: messageField, rule: 'histories' },
+    isHistoryLost: { field: flagField, rule: 'histories' },
     tally: { field: tallyField, rule: 'stepAttempts' },
     failedStep: { field: failedStepField, rule: 'stepAttempts' },
     message: { field: storedMessageField, rule: 'handlersEndWaits' },

@@ -1,30 +1,59 @@
 import {
+  booleanResult,
   type CommandType,
   countField,
   defineCommand,
+  defineQuery,
   type FieldCodec,
   flagField,
   listField,
+  opaqueField,
   optionalField,
+  type QueryType,
   recordField,
 } from '@copycat/kit'
-import { limits, nameField } from './fields.ts'
-import { type Step, stepsField } from './job-records.ts'
-import { type OpenInput, openInput } from './open-records.ts'
-import { attemptFields, type SavedSteps } from './worker-operations.ts'
+import type { StepKind } from '../workflow-types.ts'
+import { limits, nameField, shortOpaque } from './fields.ts'
+import { type Assignment, assignmentField, type JobSpec, specField, type Step } from './job-records.ts'
+import { type OpenInput, openInput, openResult, type Optional } from './open-records.ts'
+import { type NotedStep, notedStepsField, stepKindField, stepLimits } from './step-records.ts'
+import { answerField, attemptFields, type AttemptId, type ReportAnswer } from './worker-operations.ts'
 
 /** Whether this is the final error of a step with attempts of its own, after which the handler has begun no other step yet. */
 export function isUnfollowed({ name, next }: Step): boolean {
   return next === name && name !== ''
 }
 
-/** What has become of some steps of an attempt. */
-export interface StepOutcomes extends SavedSteps {
+/** A step that has run in this attempt, for so many milliseconds until now. */
+export interface TriedStep {
+  readonly name: string
+  readonly duration: number
+}
+
+export interface EndedStep extends Step, TriedStep {
+  readonly kind: StepKind
+}
+
+interface FirstOutcomes extends AttemptId {
+  readonly steps: readonly EndedStep[]
   /** The steps that have failed in this attempt, and are not stored. */
-  readonly failed: readonly string[]
+  readonly failed: readonly TriedStep[]
   /** Whether the handler has read `job.attempt`, and so may have chosen by it to go on after the errors among `steps`. */
   readonly dependsOnCount: boolean
 }
+
+/** What else a {@link RecordSteps} can say. */
+export interface StepEffects {
+  /** The step whose error ends this attempt. */
+  readonly culprit: string
+  /** A clean-up to store with the only step, under its name. */
+  readonly cleanup: JobSpec
+  /** The name of a clean-up that the only step withdraws. */
+  readonly withdrawn: string
+}
+
+/** What has become of some steps of an attempt. */
+export type StepOutcomes = FirstOutcomes & Optional<StepEffects>
 
 export interface AttemptCounts {
   /** The job's count of attempts, which may have restarted. */
@@ -36,20 +65,28 @@ export interface AttemptCounts {
   readonly failures: readonly number[]
 }
 
-export const stepOutcomesInput: OpenInput<StepOutcomes> = openInput(
-  recordField<StepOutcomes>({
+const triedFields = { name: nameField, duration: countField }
+const endedFields = { ...triedFields, value: shortOpaque(limits.stepBytes), next: nameField, kind: stepKindField }
+
+export const stepOutcomesInput: OpenInput<StepOutcomes> = openInput<FirstOutcomes, StepEffects>(
+  recordField<FirstOutcomes>({
     ...attemptFields,
-    steps: stepsField,
-    failed: listField(nameField, limits.steps),
+    steps: listField(recordField<EndedStep>(endedFields), stepLimits.count),
+    failed: listField(recordField<TriedStep>(triedFields), stepLimits.count),
     dependsOnCount: flagField,
   }),
+  {
+    culprit: { field: nameField, rule: 'histories' },
+    cleanup: { field: specField, rule: 'cleanups' },
+    withdrawn: { field: nameField, rule: 'cleanups' },
+  },
 )
 
 const countsField = recordField<AttemptCounts>({
   attempt: countField,
   maxAttempts: countField,
   spared: countField,
-  failures: listField(countField, limits.steps),
+  failures: listField(countField, stepLimits.count),
 })
 
 /** Like `SaveSteps`, and also counts failures. A repetition changes nothing. Returns undefined if the attempt has ended. */
@@ -57,6 +94,60 @@ export const RecordSteps: CommandType<StepOutcomes, AttemptCounts | undefined> =
   'recordSteps',
   stepOutcomesInput,
   optionalField(countsField),
+  { allowedOverQuota: 'reserve', since: 4 },
+)
+
+/** Selects the steps of a job from a number on. With a `token`, there is an answer only while `IsActive` is true. */
+export interface StepPageRequest extends AttemptId {
+  readonly from: number
+}
+
+interface FirstPage {
+  readonly steps: readonly NotedStep[]
+  /** Of all the job's steps. */
+  readonly count: number
+  /** Pages belong together only if they agree on this. */
+  readonly restarts: number
+}
+
+/** An attempt's first page also has its assignment, without steps, and what `given` would call `reached`. */
+export type StepPage = FirstPage & Optional<{ assignment: Assignment; reached: string }>
+
+export const stepPageInput: OpenInput<StepPageRequest> = openInput(
+  recordField<StepPageRequest>({ ...attemptFields, from: countField }),
+)
+
+export const ReadSteps: QueryType<StepPageRequest, StepPage | undefined> = defineQuery(
+  'readSteps',
+  stepPageInput,
+  optionalField(
+    openResult(recordField<FirstPage>({ steps: notedStepsField, count: countField, restarts: countField }), {
+      assignment: assignmentField,
+      reached: nameField,
+    }),
+  ),
+  { since: 4 },
+)
+
+export const restartInput: OpenInput<AttemptId & { data: string }> = openInput(
+  recordField<AttemptId & { data: string }>({ ...attemptFields, data: opaqueField }),
+)
+
+/** Like a `Finish` that completes the job, but starts it afresh with this data. */
+export const Restart: CommandType<AttemptId & { data: string }, ReportAnswer> = defineCommand('restart', restartInput, answerField, {
+  allowedOverQuota: 'reserve',
+  since: 4,
+})
+
+export const retryFromInput: OpenInput<{ id: number; step: string }> = openInput(
+  recordField<{ id: number; step: string }>({ id: countField, step: nameField }),
+)
+
+/** Like `Retry`, and forgets a step and those that were stored after it. */
+export const RetryFrom: CommandType<{ id: number; step: string }, boolean> = defineCommand(
+  'retryFrom',
+  retryFromInput,
+  booleanResult,
   { allowedOverQuota: 'reserve', since: 4 },
 )
 
@@ -73,6 +164,9 @@ export interface AttemptTally {
   readonly pending: number
   /** How many {@link FailedStep}s the job has. */
   readonly steps: number
+  /** The step whose error has ended the attempt `culpritToken`. `''`: none. */
+  readonly culprit: string
+  readonly culpritToken: number
 }
 
 export const tallyField: FieldCodec<AttemptTally> = recordField<AttemptTally>({
@@ -82,12 +176,16 @@ export const tallyField: FieldCodec<AttemptTally> = recordField<AttemptTally>({
   token: countField,
   pending: countField,
   steps: countField,
+  culprit: nameField,
+  culpritToken: countField,
 })
 
 /** A step that has failed, and is not stored. */
 export interface FailedStep {
   readonly name: string
   readonly failures: number
+  /** The time of day at which its first try began. */
+  readonly since: number
   /** The attempt in which it has last failed. */
   readonly token: number
 }
@@ -95,5 +193,6 @@ export interface FailedStep {
 export const failedStepField: FieldCodec<FailedStep> = recordField<FailedStep>({
   name: nameField,
   failures: countField,
+  since: countField,
   token: countField,
 })

@@ -14,13 +14,14 @@ import type { JobCounts } from '../job-types.ts'
 import { failureField } from './failures.ts'
 import { limits, nameField, unlimited } from './fields.ts'
 import { groupKinds, groupSettingsView, type StoredGroup, type StoredGroups } from './group-operations.ts'
-import { jobField, stepField } from './job-records.ts'
+import { jobField } from './job-records.ts'
 import { type OpenInput, openInput, openResult } from './open-records.ts'
 import { type JobSelector, plainCountFields, type QueueCounts, selectorField, stateCountFields } from './operations.ts'
 import { scheduleSpecField, scheduleStateField, type StoredSchedule } from './schedule-operations.ts'
 import { type FoundJobs, type ListFilters, type ListRequest, searchFields, type SearchRequest } from './selection-operations.ts'
 import { type AllSettings, settingsView } from './settings.ts'
-import { childCountsField, type LinkedJob, waitField } from './workflow-records.ts'
+import { notedStepsField } from './step-records.ts'
+import { childCountsField, type LinkedJob, storyField, waitField } from './workflow-records.ts'
 
 // The queries that show a queue to applications and operators. Their requests and results are open records, so a new filter or
 // detail is a field in the second argument of `openInput` or `openResult`, and never a new query.
@@ -38,9 +39,9 @@ function defineView<Request, Result>(
 
 // The lists have no limit of their own here, so that a revision can raise the queue's.
 const jobView = openResult(
-  recordField<Omit<LinkedJob, 'attempts' | 'isWrittenOff'>>({
+  recordField<Omit<LinkedJob, 'attempts' | 'isWrittenOff' | 'story'>>({
     job: jobField,
-    steps: listField(openResult(stepField), unlimited),
+    steps: notedStepsField,
     session: countField,
     failures: listField(openResult(failureField), unlimited),
     wait: optionalField(openResult(waitField)),
@@ -51,6 +52,7 @@ const jobView = openResult(
   {
     attempts: recordField<NonNullable<LinkedJob['attempts']>>({ total: countField, counted: countField }),
     isWrittenOff: flagField,
+    story: openResult(storyField),
   },
 )
 
@@ -63,7 +65,7 @@ export const ViewJob: View<JobSelector, LinkedJob | undefined> = defineView(
 /** A page of jobs, and the cluster's time of day. */
 export interface JobsView extends FoundJobs<LinkedJob> {
   readonly timeOfDay: number
-  /** True if any job of the queue is a child. */
+  /** True if a bulk retry may skip some jobs, because they are children or were cleaned up after. */
   readonly hasChildren?: boolean | undefined
 }
 

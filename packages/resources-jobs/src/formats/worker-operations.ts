@@ -39,9 +39,11 @@ export interface WorkerName {
 
 /**
  * Event that gives a worker an attempt. For a large job `assignment` is omitted, and the worker sends {@link ReadAssignment}.
- * `due` is the time of day for which the job has waited, if any.
+ * `due` is the time of day for which the job has waited, if any. `reached` names the step at which the job stands without having
+ * stored it, because it has waited or failed there.
  */
-export const given: EventType<AttemptId & { request: number; assignment?: Uint8Array; due?: number }> = new EventType('given')
+export const given: EventType<AttemptId & { request: number; assignment?: Uint8Array; due?: number; reached?: string }> =
+  new EventType('given')
 /** The handler of an attempt should stop. */
 export const stopped: EventType<{ request: number; token: number; stop: StopReason }> = new EventType('stopped')
 /** Event: the queue has ended an attempt without a report, because `lockDuration` is over. `state` is the job's new state. */
@@ -134,6 +136,8 @@ export interface Report extends AttemptId {
   /** The encoded error of a failed attempt. For a completed attempt: why its result is missing. */
   readonly error: string
   readonly result: string
+  /** For a completed attempt, the data with which its job starts afresh. Only `Restart` carries it. */
+  readonly restart?: string
 }
 
 function reportField(resultBytes: number): FieldCodec<Report> {
@@ -159,7 +163,7 @@ function reportField(resultBytes: number): FieldCodec<Report> {
 /** The state that a job has after a report. `stale`: the attempt had ended without a report, or a later one has begun. */
 export type ReportAnswer = JobState | 'stale'
 
-const answerField = choiceField<ReportAnswer>([...jobStates, 'stale'])
+export const answerField: FieldCodec<ReportAnswer> = choiceField<ReportAnswer>([...jobStates, 'stale'])
 
 /** Ends an attempt. Any session may send it, and a repetition changes nothing. */
 export const Finish: CommandType<Report, ReportAnswer> = defineCommand('finish', reportField(0), answerField, {

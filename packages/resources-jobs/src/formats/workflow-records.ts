@@ -9,6 +9,7 @@ import {
   recordField,
 } from '@copycat/kit'
 import type { DetailedJob } from './failures.ts'
+import type { NotedStep } from './step-records.ts'
 import { nameField, shortOpaque, shortText, unlimited } from './fields.ts'
 import { openResult, type Optional } from './open-records.ts'
 
@@ -141,8 +142,37 @@ export interface Parentage {
 export const parentageFields: Fields<Parentage> = { parent: countField, index: countField }
 export const parentageField: FieldCodec<Parentage> = recordField(parentageFields)
 
+/** What a workflow has besides its steps. */
+export interface Story {
+  readonly stepCount: number
+  readonly restarts: number
+  /** The step whose error has ended the latest attempt. `''`: none. */
+  readonly failedStep: string
+  readonly isHistoryLost: boolean
+  /** The first of the unread messages. */
+  readonly messages: readonly Message[]
+  /** Stored ones have the id 0. */
+  readonly cleanups: readonly { readonly step: string; readonly id: number }[]
+  /** The job after which this one cleans up. 0: none. */
+  readonly cleanupOf: number
+}
+
+export const storyField: FieldCodec<Story> = recordField<Story>({
+  stepCount: countField,
+  restarts: countField,
+  failedStep: nameField,
+  isHistoryLost: flagField,
+  messages: listField(messageField, unlimited),
+  cleanups: listField(recordField<Story['cleanups'][number]>({ step: nameField, id: countField }), unlimited),
+  cleanupOf: countField,
+})
+
 /** A job with its links to other jobs. */
 export interface LinkedJob extends DetailedJob {
+  /** The first page, with the steps that `promote` has stored. */
+  readonly steps: readonly NotedStep[]
+  /** Undefined for a job that has nothing of this to tell. */
+  readonly story?: Story | undefined
   /** Only while the job is parked. */
   readonly wait: Wait | undefined
   /** 0: none. */

@@ -4,6 +4,7 @@ import { firstRevision } from '@copycat/utils'
 import type { JobRecord } from '../formats/job-records.ts'
 import type { JobSelector } from '../formats/operations.ts'
 import { type AllSettings, convertSettings, firstSettings, type Settings } from '../formats/settings.ts'
+import { stepLimitsAt } from '../formats/step-records.ts'
 import type { AttemptId } from '../formats/worker-operations.ts'
 import { hasQueueRule, type QueueRule } from '../revisions.ts'
 import { Families } from './links/families.ts'
@@ -11,6 +12,9 @@ import { GroupLimits } from './groups/group-limits.ts'
 import { HeldResults } from './results/held-results.ts'
 import { AttemptTallies } from './jobs/attempt-tallies.ts'
 import { JobKeys } from './jobs/job-keys.ts'
+import { StepTable } from './jobs/step-table.ts'
+import { CleanupTable } from './links/cleanup-table.ts'
+import { Histories } from './history/histories.ts'
 import { JobTable } from './jobs/job-table.ts'
 import { dropUnread } from './life-cycle/unread-messages.ts'
 import { Mailboxes } from './links/mailboxes.ts'
@@ -71,7 +75,7 @@ export class QueueState {
   }
   readonly nextNumber = (): number => ++this.counters.lastNumber
   private readonly consumeStep = (): void => void this.executor.consumeStep()
-  readonly jobs: JobTable = new JobTable(this.consumeStep, (job) => this.forgetLinks(job))
+  readonly jobs: JobTable = new JobTable(new StepTable(this.consumeStep, () => stepLimitsAt(this.executor.revision)), (job) => this.forgetLinks(job))
   readonly keys: JobKeys = new JobKeys()
   readonly groupLimits: GroupLimits = new GroupLimits(() => this.settings, this)
   readonly ready: ReadyQueue = new ReadyQueue(this.groupLimits, this.nextNumber)
@@ -85,6 +89,10 @@ export class QueueState {
   readonly families: Families = new Families((rule) => this.has(rule))
   readonly waits: WaitTable = new WaitTable()
   readonly tallies: AttemptTallies = new AttemptTallies(this.consumeStep)
+  readonly cleanups: CleanupTable = new CleanupTable()
+  readonly histories: Histories = new Histories(this.jobs)
+  /** How often each job has started afresh, if it has. */
+  readonly restarts: NumberMap<number> = idMap()
   /** The ids that restores have reserved, by their sessions. */
   readonly reservedIds: NumberMap<IdRange> = recordMap(idRangeField)
   /** The id ranges of ended restores that may still have links to clean up. Maps a range's first id to its length. */
@@ -135,6 +143,9 @@ export class QueueState {
       ['stepAttempts', this.tallies.parts],
       ['messagesHandedOn', this.mailboxes.addedParts],
       ['namedWorkers', new NameSnapshot(this).parts],
+      ['histories', [...this.jobs.steps.noteParts, ...this.histories.parts]],
+      ['cleanups', this.cleanups.parts],
+      ['restarts', [this.restarts]],
     ]
     return added.flatMap(([rule, parts]) => (this.has(rule) ? parts : []))
   }
@@ -175,8 +186,23 @@ export class QueueState {
     this.mailboxes.remove(job.id)
     this.families.remove(job.id, writtenOffBy(this, job))
     this.waits.delete(job)
-    this.tallies.remove(job.id)
+    this.forgetDetails(job)
     this.keys.failed.onRemoved(job)
+  }
+
+  /** Drops what revision 4 has added to a job, besides its steps. */
+  forgetDetails(job: Pick<JobRecord, 'id' | 'position'>): void {
+    this.tallies.remove(job.id)
+    this.cleanups.remove(job.id)
+    this.histories.remove(job)
+    if (this.restarts.size > 0) this.restarts.delete(job.id)
+  }
+
+  /** The id of the job that has a key. If none has, that of the finished workflow which had it last, or 0. */
+  holderOf(key: string): number {
+    const last = this.keys.ownerOf(key) === 0 ? this.jobs.get(this.keys.failed.idOf(key)) : undefined
+    const isWorkflow = last !== undefined && (last.stepBytes > 0 || this.histories.isLost(last.id))
+    return isWorkflow && this.has('histories') ? last.id : this.keys.ownerOf(key)
   }
 
   /** The job, if this attempt is its active one. */

@@ -1,11 +1,13 @@
 import type { Command } from '@copycat/protocol'
 import { ConfigurationError } from '@copycat/utils'
 import { limits } from '../../formats/fields.ts'
-import { isPostponed, type JobRecord, jobStates } from '../../formats/job-records.ts'
+import { hasEnded, isPostponed, type JobRecord, jobStates, noSteps, type StoredJob } from '../../formats/job-records.ts'
 import { Add } from '../../formats/operations.ts'
 import { EndRestore, RestoreJob, RestoreKey, RestoreLinkedJob } from '../../formats/restore-operations.ts'
 import { groupCommandOf, settingsCommandOf } from '../../formats/retired/fallbacks.ts'
 import { settingsChangeInput, withoutEarlyDefaults } from '../../formats/settings.ts'
+import { droppedDataMark, firstStepLimits } from '../../formats/step-records.ts'
+import { withoutHistory } from '../history/histories.ts'
 import { hasQueueRule, revisionOf } from '../../revisions.ts'
 import { doomedJobs, LinkBackup } from './linked-restores.ts'
 import type { QueueState } from '../queue-state.ts'
@@ -32,6 +34,9 @@ export function recreate(state: QueueState, schedules: Schedules, time: number, 
   if (!hasQueueRule(revision, 'childTimeouts') && state.families.hasTimeouts())
     throw tooEarly('jobs whose waits for children have timeouts', revisionOf('childTimeouts'))
 
+  if (!hasQueueRule(revision, 'cleanups') && (!state.cleanups.isEmpty || hasLongWorkflows(state)))
+    throw tooEarly('jobs with clean-ups, or with more steps than fit before', revisionOf('cleanups'))
+
   const settings = withoutEarlyDefaults(state.settingsAt(Infinity), revision)
   const [early] = settingsChangeInput.earlyFields(settings, revision)
   if (early !== undefined) throw tooEarly(`the setting ${early.name}`, revisionOf(early.rule))
@@ -40,7 +45,7 @@ export function recreate(state: QueueState, schedules: Schedules, time: number, 
     yield settingsCommandOf(settings, revision)
     for (const [group, own] of groupLimits.entries()) yield groupCommandOf({ group, ...own }, revision)
     yield* schedules.recreate()
-    yield* isFull ? restorationsOf(state, links, time) : additionsOf(state)
+    yield* isFull ? restorationsOf(state, links, time, revision) : additionsOf(state)
   }
   return commands()
 }
@@ -65,11 +70,25 @@ function willBeCancelled({ keys }: QueueState, job: JobRecord): boolean {
   return job.stop === 'cancel' || keys.isSuperseded(job)
 }
 
-function* restorationsOf(state: QueueState, links: LinkBackup, time: number): Generator<Command<unknown>, void, undefined> {
+/** From revision 4, the steps come among the links. Before it, a finished job has no history. */
+function contentsOf({ jobs }: QueueState, job: JobRecord, revision: number): Pick<StoredJob, 'job' | 'steps'> {
+  if (hasQueueRule(revision, 'histories')) return { job, steps: noSteps }
+  if (!hasEnded(job) || job.state === 'failed') return { job, steps: jobs.steps.of(job) }
+
+  const { data } = withoutHistory(job).spec
+  return { job: { ...job, spec: { ...job.spec, data: data === droppedDataMark ? '' : data } }, steps: noSteps }
+}
+
+function hasLongWorkflows({ jobs }: QueueState): boolean {
+  const mayRun = jobStates.values().filter((name) => name !== 'completed' && name !== 'cancelled')
+  return mayRun.flatMap((name) => jobs.inState(name)).some((job) => !jobs.steps.fits(job, noSteps, firstStepLimits))
+}
+
+function* restorationsOf(state: QueueState, links: LinkBackup, time: number, revision: number): Generator<Command<unknown>, void, undefined> {
   const { jobs, keys } = state
   const remaining = (until: number): number => Math.min(Math.max(0, Math.ceil(until - time)), limits.duration)
   const restoration = (job: JobRecord): Command<unknown> => {
-    const stored = { job, steps: jobs.stepsOf(job), session: 0, failures: jobs.failures.of(job.id) }
+    const stored = { ...contentsOf(state, job, revision), session: 0, failures: jobs.failures.of(job.id) }
     const restored = { stored, keyTtl: remaining(keys.reservedUntil(job)) }
     const number = links.numberOf(job.id)
     if (number === undefined) return new RestoreJob(restored)
@@ -103,6 +122,6 @@ function* additionsOf(state: QueueState): Generator<Command<unknown>, void, unde
     if (willBeCancelled(state, job)) continue
 
     const runAt = isPostponed(job) && !job.keepsGroup ? job.due : 0
-    yield new Add([{ spec: job.spec, delay: 0, runAt, replaces: false, steps: state.jobs.stepsOf(job) }])
+    yield new Add([{ spec: job.spec, delay: 0, runAt, replaces: false, steps: state.jobs.steps.of(job) }])
   }
 }

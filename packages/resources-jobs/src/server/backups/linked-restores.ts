@@ -14,6 +14,8 @@ import {
   type RestoreLinkedJob,
 } from '../../formats/restore-operations.ts'
 import { hasQueueRule } from '../../revisions.ts'
+import { restoreWorkflowDetail, workflowDetailsOf } from './workflow-details.ts'
+import { startNextCleanup } from '../workflows/cleanups.ts'
 import { familyDetailsOf, restoreFamilyDetail } from './family-details.ts'
 import { mayGoOn } from '../links/families.ts'
 import type { JobTransitions } from '../life-cycle/job-transitions.ts'
@@ -37,10 +39,14 @@ export class LinkBackup {
 
     // The keys of failed jobs matter only to messages, so they stop no restore.
     const hasFailedKeys = hasQueueRule(revision, 'workflows')
+    const hasHistories = hasQueueRule(revision, 'histories')
     const ids = new Set<number>()
     for (const job of jobs) {
-      if (hasFailedKeys && state.keys.failed.isLastOwner(job)) ids.add(job.id)
-      if (this.detailsOf(job).next().done !== true) ids.add(job.id)
+      if (hasFailedKeys && state.keys.failed.isLastOwner(job) && (job.state === 'failed' || hasHistories)) ids.add(job.id)
+      if (this.detailsOf(job, (id) => id).next().done !== true) ids.add(job.id)
+
+      const origin = state.cleanups.addedAs(job.id)?.origin
+      if (origin !== undefined) ids.add(origin)
       for (const { parentage, child } of this.linksOf(job, (id) => id))
         for (const id of [job.id, parentage?.parent, child?.child.id]) if (id !== undefined) ids.add(id)
     }
@@ -64,13 +70,16 @@ export class LinkBackup {
       const job = this.state.jobs.get(id)
       if (job === undefined) continue
 
-      for (const link of this.linksOf(job, (other) => this.numbers.get(other)!)) yield new RestoreLink({ number, ...link })
-      for (const detail of this.detailsOf(job)) yield new RestoreDetail({ number, ...detail })
+      const rename = (other: number): number => this.numbers.get(other)!
+      for (const link of this.linksOf(job, rename)) yield new RestoreLink({ number, ...link })
+      for (const detail of this.detailsOf(job, rename)) yield new RestoreDetail({ number, ...detail })
     }
   }
 
   /** What a job can do without is left out if the target's revision lacks it. */
-  private *detailsOf(job: JobRecord): Generator<Optional<AddedLinks>, void, undefined> {
+  private *detailsOf(job: JobRecord, rename: (id: number) => number): Generator<Optional<AddedLinks>, void, undefined> {
+    if (hasQueueRule(this.revision, 'histories')) yield* workflowDetailsOf(this.state, job, rename)
+
     const { tallies } = this.state
     if (tallies.has(job.id) && hasQueueRule(this.revision, 'stepAttempts')) {
       yield { tally: tallies.of(job.id) }
@@ -164,7 +173,11 @@ export class LinkedRestores {
       mailboxes.remove(id)
       families.remove(id)
       waits.discard(id)
-      this.state.tallies.remove(id)
+      jobs.steps.removeFrom(id, 0)
+
+      const cleanup = this.state.cleanups.addedAs(id)
+      this.state.forgetDetails({ id, position: 0 })
+      if (cleanup !== undefined) startNextCleanup(this.state, cleanup.origin, logEntry)
     }
   }
 
@@ -188,6 +201,7 @@ export class LinkedRestores {
     const detail = jobDetailInput.accept(operation.input, revision)
     const id = this.freeIdOf(session.id, detail.number)
 
+    restoreWorkflowDetail(this.state, id, detail, (number) => this.idOf(session.id, number))
     if (detail.tally !== undefined) this.state.tallies.change(id, detail.tally)
     if (detail.failedStep !== undefined) this.state.tallies.restoreFailedStep(id, detail.failedStep)
     if (detail.message !== undefined) this.state.mailboxes.restore(id, detail.message, detail.messageAdd)

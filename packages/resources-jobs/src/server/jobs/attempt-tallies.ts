@@ -1,12 +1,13 @@
 import { numberKey, type NumberMap, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable } from '@copycat/state-machine'
-import { limits, unlimited } from '../../formats/fields.ts'
+import { unlimited } from '../../formats/fields.ts'
 import type { JobRecord } from '../../formats/job-records.ts'
 import { type AttemptTally, type FailedStep, failedStepField, tallyField } from '../../formats/step-operations.ts'
+import { stepLimits } from '../../formats/step-records.ts'
 import { recordMap } from '../tables.ts'
 
 // Decides replicated state.
-const noTally: AttemptTally = { earlier: 0, spared: 0, floor: 1, token: 0, pending: 0, steps: 0 }
+const noTally: AttemptTally = { earlier: 0, spared: 0, floor: 1, token: 0, pending: 0, steps: 0, culprit: '', culpritToken: 0 }
 
 /** The failures of steps, and what they have done to the attempts of their jobs. Other jobs have no entry. */
 export class AttemptTallies {
@@ -41,6 +42,16 @@ export class AttemptTallies {
     return attempts - this.of(id).spared
   }
 
+  /** The step whose error has ended the job's latest attempt, if one has. */
+  culpritOf({ id, token }: JobRecord): string | undefined {
+    const { culprit, culpritToken } = this.of(id)
+    return culpritToken === token && culprit !== '' ? culprit : undefined
+  }
+
+  failedStep(id: number, name: string): FailedStep | undefined {
+    return this.steps.size === 0 ? undefined : this.steps.get(numberKey(id) + name)
+  }
+
   *failedStepsOf(id: number): Generator<FailedStep, void, undefined> {
     const prefix = numberKey(id)
     for (const [key, step] of this.steps.entries(prefix)) {
@@ -54,15 +65,15 @@ export class AttemptTallies {
   }
 
   /** Counts a step's failure once for each attempt, and returns how many it has had. */
-  onFailed({ id, token }: JobRecord, name: string): number {
+  onFailed({ id, token }: JobRecord, name: string, startedAt: number): number {
     const tally = this.of(id)
     const before = this.steps.get(numberKey(id) + name)
     if (before?.token === token) return before.failures
     // A step whose name is new in each attempt would otherwise be retried for ever.
-    if (before === undefined && tally.steps >= limits.steps) return unlimited
+    if (before === undefined && tally.steps >= stepLimits.count) return unlimited
 
     const failures = (before?.failures ?? 0) + 1
-    this.steps.set(numberKey(id) + name, { name, failures, token })
+    this.steps.set(numberKey(id) + name, { name, failures, since: before?.since ?? startedAt, token })
     this.change(id, {
       token,
       pending: tally.token === token ? tally.pending + 1 : 1,

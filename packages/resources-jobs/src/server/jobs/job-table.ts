@@ -1,24 +1,13 @@
 import { NumberMap } from '@copycat/kit'
-import { TooLargeError } from '@copycat/protocol'
 import { hashNumber, hashText, mixHash, type SnapshotInstallation, type Snapshottable } from '@copycat/state-machine'
-import { limits } from '../../formats/fields.ts'
-import {
-  hasEnded,
-  isPostponed,
-  jobField,
-  type JobRecord,
-  jobStates,
-  noSteps,
-  sizeOfStep,
-  type Step,
-  stepField,
-} from '../../formats/job-records.ts'
+import { hasEnded, isPostponed, jobField, type JobRecord, jobStates } from '../../formats/job-records.ts'
 import type { JobState } from '../../job-types.ts'
 import { AgeOrder } from './age-order.ts'
 import { FailureHistory } from './failure-history.ts'
 import { GroupIndex } from '../groups/group-index.ts'
 import { GroupRanks } from '../groups/group-ranks.ts'
-import { idMap, recordMap } from '../tables.ts'
+import type { StepTable } from './step-table.ts'
+import { idMap } from '../tables.ts'
 
 /** Estimated bytes of memory for a job record, not counting its strings. */
 const jobBytes = 440
@@ -32,10 +21,6 @@ const reportedInterruptions = 10
 /** `health()` reports an unfinished job once this many of its attempts have failed. A failure or two are ordinary. */
 // Decides replicated state.
 const reportedFailures = 3
-
-/** Removing this many steps of a job counts as one step of the command's work budget. */
-// Decides replicated state.
-const stepsPerUnit = 8
 
 const jobsPerSlice = 1_000
 
@@ -55,20 +40,17 @@ export class JobTable {
   readonly oftenInterrupted: NumberMap<number> = idMap()
   /** Likewise, the unfinished jobs that keep failing. */
   readonly oftenFailed: NumberMap<number> = idMap()
-  /** The stored steps of all jobs, keyed by job id and step number. */
-  private readonly steps = recordMap(stepField)
+  readonly steps: StepTable
   readonly failures: FailureHistory = new FailureHistory()
   readonly groups: GroupIndex = new GroupIndex(this.jobs)
   readonly groupRanks: GroupRanks = new GroupRanks(this.groups, this.jobs)
   /** Total size of the results of the completed jobs. Snapshots don't have it, so it is counted again after an install. */
   resultBytes = 0
-  private readonly consumeStep: () => void
   private readonly onRemoved: (job: JobRecord) => void
 
-  /** @param consumeStep charges the work budget of the current command. */
-  constructor(consumeStep: () => void, onRemoved: (job: JobRecord) => void) {
+  constructor(steps: StepTable, onRemoved: (job: JobRecord) => void) {
     this.onRemoved = onRemoved
-    this.consumeStep = consumeStep
+    this.steps = steps
   }
 
   get parts(): Snapshottable[] {
@@ -79,13 +61,14 @@ export class JobTable {
       this.deadlines,
       this.oftenInterrupted,
       this.oftenFailed,
-      this.steps,
+      ...this.steps.parts,
     ]
   }
 
   /** Derives what snapshots don't have from the installed jobs. */
   *rebuild(): SnapshotInstallation {
     this.resultBytes = 0
+    this.steps.onInstalled()
     this.groups.clear()
     this.groupRanks.clear()
 
@@ -201,73 +184,8 @@ export class JobTable {
     this.groupRanks.onChange(job, undefined)
     // This may still read the job's steps.
     this.onRemoved(job)
-    this.removeSteps(job)
+    this.steps.remove(job)
     this.failures.remove(job.id)
-  }
-
-  stepsOf({ id, stepBytes }: JobRecord): readonly Step[] {
-    if (stepBytes === 0) return noSteps
-
-    const steps: Step[] = []
-    for (let step = this.steps.get(id); step !== undefined; step = this.steps.get(id, steps.length)) steps.push(step)
-    return steps
-  }
-
-  /**
-   * Stores a step. The caller must add the returned size to the job's `stepBytes`.
-   * @param number counts from 0, without gaps.
-   */
-  addStep(id: number, number: number, step: Step): number {
-    this.steps.set(id, step, number)
-    return sizeOfStep(step)
-  }
-
-  canAddSteps(job: JobRecord, steps: readonly Step[]): boolean {
-    const stepBytes = steps.reduce((sum, step) => sum + sizeOfStep(step), job.stepBytes)
-    return this.stepCountOf(job) + steps.length <= limits.steps && stepBytes <= limits.stepBytes
-  }
-
-  /** @throws {TooLargeError} unless the job has room for these steps. */
-  checkSteps(job: JobRecord, steps: readonly Step[]): void {
-    if (!this.canAddSteps(job, steps))
-      throw new TooLargeError(`a job can have at most ${limits.steps} steps, with ${limits.stepBytes} bytes in total`)
-  }
-
-  /** Stores further steps of a job, and returns the changed job, which the caller must set. */
-  withSteps(job: JobRecord, steps: readonly Step[]): JobRecord {
-    const first = this.stepCountOf(job)
-    let { stepBytes } = job
-    for (const [offset, step] of steps.entries()) stepBytes += this.addStep(job.id, first + offset, step)
-    return { ...job, interruptions: 0, stepBytes }
-  }
-
-  /** Removes the stored steps of a job. The caller must set the job's `stepBytes` to 0. */
-  removeSteps({ id, stepBytes }: JobRecord): void {
-    if (stepBytes === 0) return
-    for (let number = 0; this.steps.delete(id, number) !== undefined;) if (++number % stepsPerUnit === 0) this.consumeStep()
-  }
-
-  /** @param number counts from 0. */
-  stepAt({ id }: JobRecord, number: number): Step | undefined {
-    return this.steps.get(id, number)
-  }
-
-  lastStepOf(job: JobRecord): Step | undefined {
-    return job.stepBytes === 0 ? undefined : this.stepAt(job, this.stepCountOf(job) - 1)
-  }
-
-  /** Removes the step with this number and all later ones, and returns the changed job, which the caller must set. */
-  withoutStepsFrom(job: JobRecord, first: number): JobRecord {
-    let { stepBytes } = job
-    for (let number = this.stepCountOf(job) - 1; number >= first; number--) {
-      stepBytes -= sizeOfStep(this.steps.delete(job.id, number)!)
-      if (number % stepsPerUnit === 0) this.consumeStep()
-    }
-    return { ...job, stepBytes }
-  }
-
-  stepCountOf({ id, stepBytes }: JobRecord): number {
-    return stepBytes === 0 ? 0 : this.steps.lower(id, Infinity)!.subkey + 1
   }
 
   private dueIndexOf(job: JobRecord): NumberMap<number> | undefined {

@@ -1,7 +1,8 @@
 import type { DatedPosition } from '@copycat/state-machine'
 import { cover } from '@copycat/utils/instruments'
 import { encodeBorrowed, unlimited } from '../../formats/fields.ts'
-import { type Assignment, assignmentField, describeJob, type JobRecord } from '../../formats/job-records.ts'
+import { type Assignment, assignmentField, describeJob, type JobRecord, noSteps, type Step } from '../../formats/job-records.ts'
+import { firstStepLimits } from '../../formats/step-records.ts'
 import { encodeError } from '../../formats/stored-error.ts'
 import { given, released, type Report, type ReportAnswer, type WorkerStop } from '../../formats/worker-operations.ts'
 import { backoffAfter, delayAfterInterruption } from './backoff.ts'
@@ -10,11 +11,16 @@ import type { JobTransitions } from './job-transitions.ts'
 import { move } from './move.ts'
 import type { QueueState } from '../queue-state.ts'
 import type { HasTime } from '../tables.ts'
+import { restarted } from '../workflows/rewinds.ts'
 import type { WorkerRecord } from '../worker-table.ts'
 
 /** Jobs larger than this many bytes are not sent in the `given` event, because servers buffer only a few megabytes per client. */
 // Decides replicated state.
 const maxEventBytes = 16 * 1024
+
+/** Milliseconds after which a job with many steps is offered again, if its worker has given it back. */
+// Decides replicated state.
+const unreadableDelay = 1_000
 
 type AttemptEnd = Omit<Report, 'id' | 'token'>
 
@@ -91,11 +97,24 @@ export class Attempts {
     if (request.stage === 'closed') for (const id of workers.jobsOf(worker)) this.end(jobs.get(id)!, returned, logEntry)
   }
 
-  assignmentOf(job: JobRecord, timeOfDay: number): Assignment {
-    const { jobs, tallies } = this.state
-    const { spared } = tallies.of(job.id)
+  /** Whether the codec of an assignment can carry all the job's steps. */
+  fitsAssignment(job: JobRecord): boolean {
+    return job.stepBytes === 0 || this.state.jobs.steps.fits(job, noSteps, firstStepLimits)
+  }
+
+  /** The step at which a job stands without having stored it, because it has waited or failed there. */
+  reachedBy(job: JobRecord): string | undefined {
+    const { jobs, families, tallies, waits } = this.state
+    if (job.stepBytes === 0 || !this.state.has('histories')) return undefined
+
+    const names = [waits.get(job.id)?.step, families.of(job.id).lastWait?.step, tallies.of(job.id).culprit]
+    return names.find((name) => name !== undefined && name !== '' && jobs.steps.numberOf(job, name) === undefined)
+  }
+
+  assignmentOf(job: JobRecord, timeOfDay: number, steps: readonly Step[] = this.state.jobs.steps.of(job)): Assignment {
+    const { spared } = this.state.tallies.of(job.id)
     const spec = spared === 0 ? job.spec : { ...job.spec, maxAttempts: Math.min(job.spec.maxAttempts + spared, unlimited) }
-    return { attempt: job.attempts, timeOfDay, addedAt: job.addedAt, spec, steps: jobs.stepsOf(job) }
+    return { attempt: job.attempts, timeOfDay, addedAt: job.addedAt, spec, steps }
   }
 
   /** Handles timeouts and locks that have run out. Only a timer may call it, so that no attempt ends within a transaction. */
@@ -134,11 +153,13 @@ export class Attempts {
 
     const request = worker.number
     const event =
-      spec.data.length + job.stepBytes > maxEventBytes
+      spec.data.length + job.stepBytes > maxEventBytes || !this.fitsAssignment(job)
         ? { request, id, token }
         : { request, id, token, assignment: encodeBorrowed(assignmentField, this.assignmentOf(job, timeOfDay)) }
     const { due } = waiting
-    executor.context.sessions.get(worker.session)?.publish(given.of(due === 0 ? event : { ...event, due }))
+    const reached = this.reachedBy(job)
+    const dated = due === 0 ? event : { ...event, due }
+    executor.context.sessions.get(worker.session)?.publish(given.of(reached === undefined ? dated : { ...dated, reached }))
   }
 
   private abandon(job: JobRecord, logEntry: DatedPosition): void {
@@ -198,6 +219,7 @@ export class Attempts {
     const isRequeued = job.stop === 'requeue' && outcome !== 'returned' && outcome !== 'stalled'
     switch (isRequeued ? 'stopped' : outcome) {
       case 'completed':
+        if (end.restart !== undefined) return this.runAgain(this.restartedUnlessReplaced(job, end.restart), 0, logEntry)
         return this.transitions.end({ ...job, error: this.transitions.storedError(error), output: result }, 'completed', logEntry)
       case 'failed':
         if (this.isStepRetry(end)) return this.retryStep(job, worker, error, delay, logEntry)
@@ -214,6 +236,8 @@ export class Attempts {
         if (job.stop !== 'requeue') return this.interrupt(job, worker, false, logEntry)
         break
       case 'returned':
+        // A worker of 0.13.0 can't read the job, and would get it again at once.
+        if (!this.fitsAssignment(job)) return this.runAgain({ ...job, attempts: job.attempts - 1 }, unreadableDelay, logEntry)
     }
 
     this.runAgain({ ...job, attempts: job.attempts - 1 }, 0, logEntry)
@@ -250,6 +274,11 @@ export class Attempts {
 
     if (isFinal || spec.atMostOnce || attempts >= spec.maxAttempts) this.transitions.end(job, 'failed', logEntry)
     else this.runAgain(job, backoffAfter(spec, id, attempts), logEntry)
+  }
+
+  /** A job that has lost its key is about to be cancelled, and keeps its history. */
+  private restartedUnlessReplaced(job: JobRecord, data: string): JobRecord {
+    return this.state.keys.isSuperseded(job) ? job : restarted(this.state, job, data)
   }
 
   private isStepRetry({ delay }: AttemptEnd): boolean {

@@ -74,9 +74,9 @@ export class ChildRetries {
   /** Makes the parent ask again in its next attempt. */
   private forgetWait(parent: JobRecord, wait: LastWait): void {
     const { jobs, families } = this.state
-    const stored = jobs.stepAt(parent, wait.position)
+    const stored = jobs.steps.at(parent, wait.position)
     if (stored !== undefined && stored.name !== wait.step) return
-    if (stored !== undefined) jobs.set(jobs.withoutStepsFrom(parent, wait.position))
+    if (stored !== undefined) jobs.set(jobs.steps.withoutFrom(parent, wait.position))
 
     const { sealed, timeout } = wait.before
     families.update(parent.id, { sealed, toldTimeout: timeout, lastWait: { ...wait, deadline: 0, isStale: false } })

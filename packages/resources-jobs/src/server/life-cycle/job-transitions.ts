@@ -2,10 +2,10 @@ import type { DatedPosition } from '@copycat/state-machine'
 import { byBothClocks } from '../../formats/clock-skew.ts'
 import { smallResultBytes } from '../../formats/family-records.ts'
 import { limits } from '../../formats/fields.ts'
-import { hasEnded, isPostponed, type JobInput, type JobRecord, type Step, wakeUpStep } from '../../formats/job-records.ts'
+import { hasEnded, isPostponed, type JobInput, type JobRecord, type JobSpec, sizeOfStep, wakeUpStep } from '../../formats/job-records.ts'
 import type { JobSelector } from '../../formats/operations.ts'
 import type { RestoredJob } from '../../formats/restore-operations.ts'
-import { isUnfollowed } from '../../formats/step-operations.ts'
+import { droppedDataMark } from '../../formats/step-records.ts'
 import { withNameOnly } from '../../formats/stored-error.ts'
 import { stopped } from '../../formats/worker-operations.ts'
 import type { ChildEnd } from '../../formats/workflow-records.ts'
@@ -17,6 +17,9 @@ import { move } from './move.ts'
 import { phaseOf } from './phases.ts'
 import type { QueueState } from '../queue-state.ts'
 import type { HasTime } from '../tables.ts'
+import { withoutHistory } from '../history/histories.ts'
+import { isHeldCleanup, settleCleanups, startNextCleanup } from '../workflows/cleanups.ts'
+import { rewoundTo, withoutFailedSteps } from '../workflows/rewinds.ts'
 import { closeMailbox, isBeingReplaced } from './unread-messages.ts'
 import { awaitsMissedTimers, findWaitEnd, leaveWait } from './wait-ends.ts'
 
@@ -27,10 +30,6 @@ const catchUpDelay = 1_000
 /** The error stored in place of the result, when a job completes while its queue is over quota. */
 // Decides replicated state.
 const resultDropped = 'QuotaError'
-
-/** A completed or cancelled job keeps data of up to this many bytes, so that people can recognize it in a list. */
-// Decides replicated state.
-const maxKeptDataBytes = 512
 
 /** How jobs are added, wait and end. `Attempts` has the rules for active jobs. */
 export class JobTransitions {
@@ -54,7 +53,7 @@ export class JobTransitions {
     // A child is cancelled instead, because its parent must not take the result of other work for the child's. So is a job with
     // messages, which were meant for its data.
     if (old?.token === 0 && families.parentageOf(owner) === undefined && mailboxes.unreadOf(owner) === 0) {
-      jobs.removeSteps(old)
+      jobs.steps.remove(old)
       this.begin(owner, input, logEntry)
       return { id: owner, isNew: false }
     }
@@ -68,6 +67,11 @@ export class JobTransitions {
     return { id, isNew: true }
   }
 
+  /** Adds a job that is delayed until something else makes it wait. @returns its id. */
+  addHeld(spec: JobSpec, logEntry: DatedPosition): number {
+    return move(this.state, this.newJob(this.nextId(logEntry), spec, 0, logEntry), 'delayed', logEntry).id
+  }
+
   /**
    * Adds a job from a backup. An attempt that was active doesn't count, and its job waits at the front of its group.
    * @param reservedId the id under which the job's links are already restored, if it has any.
@@ -79,19 +83,28 @@ export class JobTransitions {
       if (reservedId === undefined) return
 
       this.tellParent({ ...stored.job, id: reservedId, error: '' }, 'duplicate', logEntry)
+      jobs.steps.removeFrom(reservedId, 0)
       return this.state.forgetLinks({ ...stored.job, id: reservedId })
     }
 
     const id = reservedId ?? this.nextId(logEntry)
-    const job: JobRecord = { ...stored.job, id, worker: 0, stepBytes: this.addSteps(id, stored.steps) }
+    // From revision 4, the steps come before their job.
+    const earlierBytes = jobs.steps.from({ id }, 0).reduce((sum, step) => sum + sizeOfStep(step), 0)
+    const job: JobRecord = { ...stored.job, id, worker: 0, stepBytes: jobs.steps.append({ id, stepBytes: earlierBytes }, stored.steps) }
     for (const failure of stored.failures) jobs.failures.add(id, failure)
 
     if (hasEnded(job)) {
       // With a token of 0, a replacement would take the job for one that is yet to start.
-      move(this.state, { ...job, token: Math.max(1, token) }, state, { time: logEntry.time, timeOfDay: job.since })
+      const ended = move(this.state, { ...job, token: Math.max(1, token) }, state, { time: logEntry.time, timeOfDay: job.since })
+      if (state !== 'failed' && job.stepBytes !== 0 && this.state.has('histories')) this.state.histories.keep(ended)
       if (keyTtl > 0) keys.reserve(spec.key, id, logEntry.time + keyTtl)
       this.endLinks(job, state as ChildEnd, logEntry)
       return
+    }
+
+    if (isHeldCleanup(this.state, job)) {
+      move(this.state, { ...job, position: 0 }, 'delayed', logEntry)
+      return startNextCleanup(this.state, this.state.cleanups.addedAs(id)!.origin, logEntry)
     }
 
     const wasActive = state === 'active'
@@ -117,8 +130,9 @@ export class JobTransitions {
   promote(selector: JobSelector, logEntry: DatedPosition): boolean {
     const job = this.state.select(selector)
     if (job === undefined || !isPostponed(job) || phaseOf(this.state, job) === 'parked') return false
+    if (isHeldCleanup(this.state, job)) return false
 
-    this.moveToWaiting(job.state === 'delayed' ? this.awakened(job) : job, logEntry)
+    this.moveToWaiting(job.state === 'delayed' ? this.awakened(job, logEntry) : job, logEntry)
     return true
   }
 
@@ -145,13 +159,23 @@ export class JobTransitions {
     return true
   }
 
-  /** Moves a failed job back to `waiting`. It keeps its id and its steps, and its attempt count is reset. */
-  retry(selector: JobSelector, logEntry: DatedPosition): boolean {
-    const { keys } = this.state
+  /** Like {@link cancel}, but spares a clean-up, which an earlier part of the same bulk change may have caused. */
+  cancelInBulk(selector: JobSelector, logEntry: DatedPosition): boolean {
+    return this.state.cleanups.addedAs(selector.id) === undefined && this.cancel(selector, logEntry)
+  }
+
+  /**
+   * Moves a failed job back to `waiting`. It keeps its id and its steps, and its attempt count is reset.
+   * @param from the first step to forget. Without one, a job whose clean-up has undone its steps can't be retried.
+   * @throws {ApplicationError} if the job can't go on from there.
+   */
+  retry(selector: JobSelector, logEntry: DatedPosition, from?: string): boolean {
+    const { keys, cleanups } = this.state
     const job = this.state.select(selector)
     if (job?.state !== 'failed' || ![0, job.id].includes(keys.ownerOf(job.spec.key))) return false
+    if (from === undefined && cleanups.undoneOf(job.id) !== undefined) return false
 
-    const stepBytes = this.forgetFailedSteps(job)
+    const { stepBytes } = withoutFailedSteps(this.state, from === undefined ? job : rewoundTo(this.state, job, from))
     this.moveToWaiting({ ...job, place: 0, attempts: 0, interruptions: 0, worker: 0, stepBytes, error: '', output: '' }, logEntry)
     this.childRetries.onRetried(job)
     return true
@@ -268,18 +292,21 @@ export class JobTransitions {
   end(job: JobRecord, state: 'completed' | 'failed' | 'cancelled', logEntry: DatedPosition): void {
     const { jobs, keys, waiters, executor } = this.state
     const { id, spec, error, output } = job
-    const mayRunAgain = state === 'failed'
-    if (!mayRunAgain) jobs.removeSteps(job)
-    else if (keys.ownerOf(spec.key) === id && this.state.has('workflows')) keys.failed.set(spec.key, id)
+    const hasHistory = state !== 'failed' && job.stepBytes !== 0 && this.state.has('histories')
+    const isLastOwner = hasHistory ? spec.key !== '' && [0, id].includes(keys.ownerOf(spec.key)) : keys.ownerOf(spec.key) === id
+    if (isLastOwner && (hasHistory || state === 'failed') && this.state.has('workflows')) keys.failed.set(spec.key, id)
 
     let kept = job
-    if (!mayRunAgain && job.stepBytes !== 0) kept = { ...kept, stepBytes: 0 }
-    if (!mayRunAgain && spec.data.length > maxKeptDataBytes) kept = { ...kept, spec: { ...spec, data: '' } }
+    if (state !== 'failed' && !hasHistory) {
+      jobs.steps.remove(job)
+      kept = withoutHistory(job, this.state.has('histories') ? droppedDataMark : '')
+    }
     // Over quota the result is not stored, but `result` calls that are already waiting still receive it.
     if (state === 'completed' && output !== '' && executor.isOverQuota) kept = { ...kept, error: resultDropped, output: '' }
 
     const isReplaced = state === 'cancelled' && isBeingReplaced(this.state, job)
     const stored = move(this.state, kept, state, logEntry)
+    if (hasHistory) this.state.histories.keep(stored)
     this.state.tallies.onEnded(id)
     waiters.onJobEnded(id, { state, error, output })
 
@@ -303,6 +330,8 @@ export class JobTransitions {
   private endLinks(job: JobRecord, end: ChildEnd, logEntry: DatedPosition, isReplaced: boolean = false): void {
     const { families, waits } = this.state
     this.tellParent(job, end, logEntry)
+    settleCleanups(this.state, this, job, logEntry)
+    this.state.jobs.steps.dropIndexOf(job.id)
     if (end === 'failed') return
 
     waits.delete(job)
@@ -331,42 +360,25 @@ export class JobTransitions {
     return counters.lastId
   }
 
-  /** @returns their size. */
-  private addSteps(id: number, steps: readonly Step[]): number {
-    let bytes = 0
-    for (let number = 0; number < steps.length; number++) bytes += this.state.jobs.addStep(id, number, steps[number]!)
-    return bytes
-  }
-
-  /**
-   * Gives steps their attempts back, unless the handler has acted on their errors with another step.
-   * @returns the size of the steps that are left.
-   */
-  private forgetFailedSteps(job: JobRecord): number {
-    const { jobs, tallies } = this.state
-    if (!tallies.has(job.id)) return job.stepBytes
-
-    const kept = jobs.stepsOf(job).filter((step) => !isUnfollowed(step))
-    tallies.remove(job.id)
-    jobs.removeSteps(job)
-    return this.addSteps(job.id, kept)
-  }
-
   /** A sleep has stored its end as a step, which would send the job back to sleep. A snooze looks the same here. */
-  private awakened(job: JobRecord): JobRecord {
-    const { jobs } = this.state
-    const steps = jobs.stepsOf(job)
-    const isFull = steps.length >= limits.steps || job.stepBytes >= limits.stepBytes
-    if (steps.length === 0 || steps.at(-1)!.name === wakeUpStep.name || isFull) return job
+  private awakened(job: JobRecord, { timeOfDay }: DatedPosition): JobRecord {
+    const { steps } = this.state.jobs
+    const last = steps.lastOf(job)
+    if (last === undefined || last.name === wakeUpStep.name || !steps.fits(job, [wakeUpStep])) return job
 
-    return { ...job, stepBytes: job.stepBytes + jobs.addStep(job.id, steps.length, wakeUpStep) }
+    const note = { kind: 'sleep', startedAt: timeOfDay, endedAt: timeOfDay, attempts: 1 } as const
+    return { ...job, stepBytes: steps.append(job, [this.state.has('histories') ? { ...wakeUpStep, note } : wakeUpStep]) }
   }
 
   private begin(id: number, { spec, delay, runAt, steps }: JobInput, logEntry: DatedPosition): void {
-    const stepBytes = this.addSteps(id, steps)
+    const stepBytes = steps.length === 0 ? 0 : this.state.jobs.steps.append({ id, stepBytes: 0 }, steps)
+    const dueAt = Math.max(this.endOfDelay(delay, runAt, logEntry), Math.min(runAt, limits.date))
+    this.enqueue(this.newJob(id, spec, stepBytes, logEntry), dueAt, logEntry)
+  }
 
+  private newJob(id: number, spec: JobSpec, stepBytes: number, logEntry: DatedPosition): JobRecord {
     // The fields have the order of `jobField`, so that all jobs have one shape in V8.
-    const job: JobRecord = {
+    return {
       id,
       spec,
       addedAt: logEntry.timeOfDay,
@@ -385,7 +397,6 @@ export class JobTransitions {
       error: '',
       output: '',
     }
-    this.enqueue(job, Math.max(this.endOfDelay(delay, runAt, logEntry), Math.min(runAt, limits.date)), logEntry)
   }
 
   private endOfDelay(delay: number, runAt: number, { timeOfDay }: DatedPosition): number {

@@ -27,7 +27,7 @@ const endedStates = ['completed', 'cancelled', 'failed'] as const
  * @returns the time of day at which to call it again, or `Infinity`.
  */
 export function applyRetention(state: QueueState, timeOfDay: number, hasTime: HasTime): number {
-  const { jobs, counters, settings } = state
+  const { jobs, histories, counters, settings } = state
   let next = Infinity
   for (const name of endedStates) {
     for (let job = jobs.first(name); job !== undefined; job = jobs.first(name)) {
@@ -45,6 +45,8 @@ export function applyRetention(state: QueueState, timeOfDay: number, hasTime: Ha
     }
   }
 
+  while (histories.bytes > 0 && histories.bytes > maxHistoryBytes(state) && hasTime()) histories.dropOldest()
+
   // An application that keeps no failed jobs at all needs no warning.
   if (settings.failedCount === 0 || jobs.count('failed') < settings.failedCount) counters.droppingSince = 0
   return next > Number.MAX_SAFE_INTEGER / 2 ? Infinity : Math.ceil(next / granularity) * granularity
@@ -53,6 +55,11 @@ export function applyRetention(state: QueueState, timeOfDay: number, hasTime: Ha
 /** Whether the queue would remove results if it went over quota. No hook tells it when that happens. */
 export function hasSpareResults(state: QueueState): boolean {
   return state.jobs.resultBytes > maxResultBytes(state, true)
+}
+
+/** Histories get what the results leave of their budget, so they never make a job go sooner. */
+function maxHistoryBytes(state: QueueState): number {
+  return state.executor.isOverQuota ? 0 : maxResultBytes(state, false) - state.jobs.resultBytes
 }
 
 function maxResultBytes(state: QueueState, isOverQuota: boolean): number {

@@ -40,6 +40,11 @@ export function dropUnread(state: QueueState, job: JobRecord): void {
     const subject = count === 1 ? `the message '${name}' was` : `the message '${name}' and ${count - 1} more were`
     const end = job.state === 'completed' ? 'completed' : job.state === 'cancelled' ? 'was cancelled' : 'was removed'
 
+    // The job may have been removed since it ended.
+    const stored = state.jobs.get(job.id)
+    if (stored !== undefined && state.histories.isKept(stored))
+      for (const message of mailboxes.messagesOf(job.id)) state.histories.addMessage(job.id, message)
+
     mailboxes.dropped += count
     executor.warn(`${subject} dropped unread, because ${describeJob(job)} ${end}`)
   }

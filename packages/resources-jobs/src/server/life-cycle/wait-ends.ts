@@ -1,11 +1,12 @@
-import type { JobRecord, Step } from '../../formats/job-records.ts'
+import type { JobRecord } from '../../formats/job-records.ts'
+import type { NotedStep } from '../../formats/step-records.ts'
 import { type StoredMessage, unfinishedOf, type Wait } from '../../formats/workflow-records.ts'
 import type { NumberedMessage } from '../links/mailboxes.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** How a wait ends. One for a message stores a step, which is empty after a timeout. */
 export interface WaitEnd {
-  readonly step?: Step
+  readonly step?: NotedStep
   readonly message?: NumberedMessage
 }
 
@@ -57,8 +58,8 @@ export function leaveWait(state: QueueState, job: JobRecord, wait: Wait, end: Wa
  */
 export function endWait({ jobs, mailboxes, waits }: QueueState, job: JobRecord, { step, message }: WaitEnd): JobRecord {
   waits.delete(job)
-  if (step === undefined || !jobs.canAddSteps(job, [step])) return job
+  if (step === undefined || !jobs.steps.fits(job, [step])) return job
 
   if (message !== undefined) mailboxes.take(job.id, message)
-  return jobs.withSteps(job, [step])
+  return jobs.steps.withSteps(job, [step])
 }

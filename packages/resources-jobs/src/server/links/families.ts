@@ -241,6 +241,12 @@ export class Families {
     this.startSweep(parent, { cancels, forgets: true }, this.hasRule('mendedChildren') ? writesOff : undefined)
   }
 
+  /** Called when a job starts afresh. No job starts during the sweep, so its new children can't meet the old ones. */
+  disown(parent: number): void {
+    this.release(parent, false)
+    this.families.delete(parent)
+  }
+
   /** Called when a job is removed. */
   remove(id: number, writesOff?: Horizon): void {
     this.childIndex.onChange(id, this.parentages.delete(id), undefined)

@@ -121,6 +121,12 @@ export class Mailboxes {
     if (key !== '') this.keys.set(numberKey(id) + key, true)
   }
 
+  /** A job without end would collect keys for ever, so each stays for the rest of its run and for the next one. */
+  ageKeys(id: number): void {
+    const keys = [...this.keysOf(id)].map((key) => numberKey(id) + key)
+    this.removeEach(keys, (key) => (this.keys.get(key) === true ? this.keys.set(key, false) : this.keys.delete(key)))
+  }
+
   add(id: number, { name, body, ...given }: Omit<StoredMessage, 'add'>, add?: IgnoredAdd): void {
     const number = this.nextNumber()
     const details = definedOptions({ ...given, add: add?.number })

@@ -69,22 +69,22 @@ function actedOnBy(state: QueueState, parent: JobRecord): Horizon {
 
 /** The errors with which a job has failed don't count, because its retry forgets them. */
 function hasStepAfter({ jobs }: QueueState, parent: JobRecord, { position }: LastWait): boolean {
-  if (jobs.stepCountOf(parent) <= position + 1) return false
-  if (parent.state !== 'failed' || !isUnfollowed(jobs.lastStepOf(parent)!)) return true
+  if (jobs.steps.countOf(parent) <= position + 1) return false
+  if (parent.state !== 'failed' || !isUnfollowed(jobs.steps.lastOf(parent)!)) return true
 
-  const later = jobs.stepsOf(parent).slice(position + 1)
-  return !later.every(isUnfollowed)
+  return !jobs.steps.from(parent, position + 1).every(isUnfollowed)
 }
 
 /** A wait that ended before revision 4 has left nothing but its step, whose value is the counts. Finds it if it is the last. */
 function unrecordedWaitOf({ jobs }: QueueState, parent: JobRecord, sealed: number): LastWait | undefined {
-  const last = sealed === 0 ? undefined : jobs.lastStepOf(parent)
+  const last = sealed === 0 ? undefined : jobs.steps.lastOf(parent)
   if (last === undefined || totalIn(last) !== sealed) return undefined
 
-  const earlier = jobs.stepsOf(parent).slice(0, -1)
+  const earlier = jobs.steps.of(parent).slice(0, -1)
   const before = { sealed: Math.max(0, ...earlier.map(totalIn)), timeout: 0 }
   // Until revision 4, a parent didn't learn that a child was retried after the wait.
-  return { step: last.name, position: earlier.length, before, deadline: 0, token: 0, isParentRetried: false, isStale: true }
+  const unknown = { since: 0, deadline: 0, token: 0 }
+  return { step: last.name, position: earlier.length, before, ...unknown, isParentRetried: false, isStale: true }
 }
 
 /** How many children a step counts, if it is that of a wait. Otherwise 0. */

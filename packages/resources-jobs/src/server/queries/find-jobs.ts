@@ -2,12 +2,14 @@ import { opaqueBytes } from '@copycat/kit'
 import { Serializer } from '@copycat/serializer'
 import type { DetailedJob, Failure } from '../../formats/failures.ts'
 import { meets } from '../../formats/job-filter.ts'
-import { type JobRecord, noSteps, wakeUpStep } from '../../formats/job-records.ts'
+import { type JobRecord, noSteps } from '../../formats/job-records.ts'
 import type { JobSelector } from '../../formats/operations.ts'
 import { cursorOf, type FoundJobs, isById, type ListRequest } from '../../formats/selection-operations.ts'
+import { droppedDataMark, pageBytesOf } from '../../formats/step-records.ts'
 import { decodeError } from '../../formats/stored-error.ts'
 import type { LinkedJob } from '../../formats/workflow-records.ts'
 import { containsText } from '../../job-search.ts'
+import { bytesOfStory, storyOf } from '../history/stories.ts'
 import { isWrittenOff } from '../links/open-waits.ts'
 import type { QueueState } from '../queue-state.ts'
 import { idsInOrder } from './ids-in-order.ts'
@@ -52,8 +54,8 @@ export function findJobs(queue: QueueState, request: ListRequest): FoundJobs<Lin
       continue
     }
 
-    const found = isBrief ? briefOf(job) : detailsOf(queue, job)
-    jobs.push(withLinks(queue, found))
+    const found = withLinks(queue, job, isBrief)
+    jobs.push(found)
     bytes += bytesOf(found)
   }
 
@@ -79,27 +81,29 @@ function passesFilters({ families }: QueueState, job: JobRecord, { state, hasAny
 
 export function selectJob(queue: QueueState, selector: JobSelector): LinkedJob | undefined {
   const job = queue.select(selector)
-  return job && withLinks(queue, detailsOf(queue, job))
+  return job && withLinks(queue, job, false)
 }
 
 function detailsOf({ jobs, workers }: QueueState, job: JobRecord): DetailedJob {
-  const steps = jobs.stepsOf(job).filter(({ name }) => name !== wakeUpStep.name)
+  const steps = jobs.steps.pageOf(job, 0)
   const session = job.state === 'active' ? workers.get(job.worker)!.session : 0
   return { job, steps, session, failures: jobs.failures.of(job.id) }
 }
 
-function withLinks(queue: QueueState, detailed: DetailedJob): LinkedJob {
-  const { mailboxes, families, waits, tallies } = queue
-  const { id, state, attempts } = detailed.job
+function withLinks(queue: QueueState, job: JobRecord, isBrief: boolean): LinkedJob {
+  const { mailboxes, families, waits, tallies, cleanups } = queue
+  const { id, state, attempts } = job
+  const story = storyOf(queue, job, isBrief)
   const { earlier, spared } = tallies.of(id)
   return {
-    ...detailed,
+    ...(isBrief ? briefOf(job) : detailsOf(queue, job)),
+    ...(story !== undefined && { story }),
     wait: waits.isParked(id) ? waits.get(id) : undefined,
     parent: families.parentageOf(id)?.parent ?? 0,
     children: families.has(id) ? families.of(id) : undefined,
     unread: mailboxes.unreadOf(id),
     ...(earlier + spared > 0 && { attempts: { total: earlier + attempts, counted: attempts - spared } }),
-    ...(state === 'failed' && isWrittenOff(queue, id) && { isWrittenOff: true }),
+    ...(state === 'failed' && (isWrittenOff(queue, id) || cleanups.undoneOf(id) !== undefined) && { isWrittenOff: true }),
   }
 }
 
@@ -108,12 +112,11 @@ function briefOf(job: JobRecord): DetailedJob {
   return { job: brief, steps: noSteps, session: 0, failures: [] }
 }
 
-function bytesOf({ job, steps, failures }: DetailedJob): number {
+function bytesOf({ job, steps, failures, story }: LinkedJob): number {
   const { data, name, key, group, traceContext, schedule } = job.spec
   const texts = name.length + key.length + group.length + traceContext.length + schedule.length + job.error.length
 
-  // Encoding even a tiny step takes as much CPU time as 64 bytes.
-  const stepBytes = steps.length === 0 ? 0 : job.stepBytes + 64 * steps.length
+  const stepBytes = steps.reduce((sum, step) => sum + pageBytesOf(step), story === undefined ? 0 : bytesOfStory(story))
   return texts + data.length + job.output.length + stepBytes + bytesOfFailures(failures)
 }
 
@@ -123,7 +126,7 @@ function bytesOfFailures(failures: readonly Failure[]): number {
 
 /** False only if the job surely lacks the text. Only the client may be able to decode a value, such as one of its own classes. */
 function mayContain({ id, spec, state, error, output }: JobRecord, failures: readonly Failure[], text: string): boolean {
-  const values = [spec.data, state === 'completed' ? output : '']
+  const values = [spec.data === droppedDataMark ? '' : spec.data, state === 'completed' ? output : '']
   if (values.some(({ length }) => length > maxDecodedBytes)) return true
 
   try {

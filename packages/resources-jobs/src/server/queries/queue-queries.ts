@@ -1,8 +1,9 @@
 import { usersOf } from '@copycat/kit'
 import type { StateSummary } from '@copycat/protocol'
 import { cannotFail } from '@copycat/state-machine'
-import { jobStates } from '../../formats/job-records.ts'
+import { jobStates, noSteps } from '../../formats/job-records.ts'
 import { FindKey, type PlainCounts, ReadResult } from '../../formats/operations.ts'
+import { ReadSteps, stepPageInput } from '../../formats/step-operations.ts'
 import { IsActive, ReadAssignment, ReadAttempts } from '../../formats/worker-operations.ts'
 import type { JobState } from '../../job-types.ts'
 import type { Attempts } from '../life-cycle/attempts.ts'
@@ -11,8 +12,8 @@ import type { QueueState } from '../queue-state.ts'
 
 /** Registers the queries of workers, and of callers that wait for a result. */
 export function registerQueries(state: QueueState, attempts: Attempts): void {
-  const { executor, jobs, keys, workers } = state
-  executor.register(FindKey, ({ operation }) => keys.ownerOf(operation.input))
+  const { executor, jobs, workers } = state
+  executor.register(FindKey, ({ operation }) => state.holderOf(operation.input))
   executor.register(ReadResult, ({ operation: { input: id } }) => {
     const job = jobs.get(id)
     return state.heldResults.get(id) ?? (job?.state === 'completed' && job.error === '' ? job.output : undefined)
@@ -21,7 +22,16 @@ export function registerQueries(state: QueueState, attempts: Attempts): void {
   executor.register(IsActive, ({ operation }) => state.activeJob(operation.input)?.stop === '', cannotFail)
   executor.register(ReadAssignment, ({ operation, timeOfDay }) => {
     const job = state.activeJob(operation.input)
-    return job?.stop === '' ? attempts.assignmentOf(job, timeOfDay) : undefined
+    return job?.stop === '' && attempts.fitsAssignment(job) ? attempts.assignmentOf(job, timeOfDay) : undefined
+  })
+  executor.register(ReadSteps, ({ operation, timeOfDay }) => {
+    const { id, token, from } = stepPageInput.accept(operation.input, executor.active.revision)
+    const job = token === 0 ? jobs.get(id) : state.activeJob({ id, token })
+    if (job === undefined || (token !== 0 && job.stop !== '')) return undefined
+
+    const page = { steps: jobs.steps.pageOf(job, from), count: jobs.steps.countOf(job), restarts: state.restarts.get(id) ?? 0 }
+    if (token === 0 || from > 0) return page
+    return { ...page, assignment: attempts.assignmentOf(job, timeOfDay, noSteps), reached: attempts.reachedBy(job) }
   })
   executor.register(ReadAttempts, ({ operation, session }) => {
     const worker = workers.find(operation.input)

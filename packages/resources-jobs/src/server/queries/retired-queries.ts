@@ -14,6 +14,9 @@ import {
   ReadSettings,
   ReadSettingsWithTurns,
 } from '../../formats/retired/operations.ts'
+import type { FoundJobs, SearchRequest } from '../../formats/selection-operations.ts'
+import type { LinkedJob } from '../../formats/workflow-records.ts'
+import { withoutStory } from '../history/stories.ts'
 import type { QueueState } from '../queue-state.ts'
 import type { Schedules } from '../schedules.ts'
 import { findJobs, selectJob } from './find-jobs.ts'
@@ -23,15 +26,23 @@ import { countsIn, findGroups } from './group-queries.ts'
 export function registerRetiredQueries(state: QueueState, schedules: Schedules): void {
   const { executor } = state
 
+  const find = (request: SearchRequest): FoundJobs<LinkedJob> => {
+    const { jobs, next } = findJobs(state, request)
+    return { jobs: jobs.map((job) => withoutStory(state, job)), next }
+  }
+
   for (const type of [GetJob, ReadJob, ReadLinkedJob])
-    executor.register(type, ({ operation }) => selectJob(state, operation.input))
+    executor.register(type, ({ operation }) => {
+      const job = selectJob(state, operation.input)
+      return job && withoutStory(state, job)
+    })
 
   executor.register(ListJobs, ({ operation, timeOfDay }) => {
-    const page = findJobs(state, { ...operation.input, name: '', group: '', enteredBy: 0, text: '' })
+    const page = find({ ...operation.input, name: '', group: '', enteredBy: 0, text: '' })
     return { jobs: page.jobs, hasMore: page.next !== 0, timeOfDay }
   })
-  executor.register(FindJobs, ({ operation }) => findJobs(state, operation.input))
-  executor.register(FindLinkedJobs, ({ operation }) => findJobs(state, operation.input))
+  executor.register(FindJobs, ({ operation }) => find(operation.input))
+  executor.register(FindLinkedJobs, ({ operation }) => find(operation.input))
 
   executor.register(CountJobs, ({ timeOfDay }) => countsIn(state, '', timeOfDay))
   executor.register(CountGroup, ({ operation, timeOfDay }) => countsIn(state, operation.input, timeOfDay))

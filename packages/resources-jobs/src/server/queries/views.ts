@@ -15,11 +15,11 @@ export function registerViews(state: QueueState, schedules: Schedules): void {
     )
   }
 
-  register(ViewJob, (selector) => selectJob(state, selector))
+  register(ViewJob, (selector) => selectJob(state, selector.id === 0 ? { ...selector, id: state.holderOf(selector.key) } : selector))
   register(ViewJobs, (request, timeOfDay) => ({
     ...findJobs(state, request),
     timeOfDay,
-    hasChildren: state.families.hasChildren,
+    hasChildren: state.families.hasChildren || state.cleanups.hasUndone,
   }))
   register(ViewCounts, ({ group }, timeOfDay) => countsIn(state, group, timeOfDay))
   register(ViewGroups, (request, timeOfDay) => findGroups(state, request, timeOfDay))

@@ -30,15 +30,16 @@ export class Children {
     const { jobs, families } = this.state
     const parent = this.state.activeJob(batch)
     if (parent === undefined) return false
-    if (jobs.stepsOf(parent).some(({ name }) => name === batch.step)) return true
+    if (jobs.steps.find(parent, batch.step) !== undefined) return true
 
-    const steps = [{ name: batch.step, value: batch.value, next: '' }]
-    jobs.checkSteps(parent, steps)
+    const note = { kind: 'addChildren', startedAt: logEntry.timeOfDay, endedAt: logEntry.timeOfDay, attempts: 1 } as const
+    const steps = [{ name: batch.step, value: batch.value, next: '', note: this.state.has('histories') ? note : undefined }]
+    jobs.steps.check(parent, steps)
     if (families.of(parent.id).total + batch.inputs.length + batch.following > workflowLimits.children)
       throw new TooLargeError(`a job can have at most ${workflowLimits.children} children, so let some of them add the others`)
     this.checkCanStart(parent, batch.inputs)
 
-    jobs.set(jobs.withSteps(parent, steps))
+    jobs.set(jobs.steps.withSteps(parent, steps))
     for (const [index, own] of batch.inputs.entries()) {
       const input = this.withInherited(own, parent, batch.inherits[index])
       const { key, group } = input.spec
@@ -131,11 +132,11 @@ export class Children {
     const { jobs, families } = this.state
     const open = openWaitOf(this.state, parent)
     const before = horizonOf(families.of(parent.id))
-    const begun = open?.step === step ? open : { step, before, deadline: 0, isParentRetried: false, isStale: false }
+    const begun = open?.step === step ? open : { step, since: timeOfDay, before, deadline: 0, isParentRetried: false, isStale: false }
 
     const fromNow = timeout === undefined ? 0 : Math.max(1, timeOfDay + timeout)
     const deadline = begun.deadline === 0 || timeout === undefined ? fromNow : begun.deadline
-    const lastWait = { ...begun, position: jobs.stepCountOf(parent), deadline, token }
+    const lastWait = { ...begun, position: jobs.steps.countOf(parent), deadline, token }
     families.update(parent.id, { lastWait })
     return lastWait
   }

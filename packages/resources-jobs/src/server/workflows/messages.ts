@@ -122,7 +122,7 @@ export class Messages {
     if (job === undefined) return { status: 'lost', body: '' }
 
     // The command may be repeated, or the wait may have ended after this attempt began.
-    const stored = jobs.stepsOf(job).find(({ name }) => name === step)
+    const stored = jobs.steps.find(job, step)
     if (stored !== undefined) return { status: 'done', body: stored.value }
 
     const earlier = waits.get(job.id)
@@ -135,7 +135,7 @@ export class Messages {
     const present = isResumed ? undefined : findWaitEnd(this.state, job.id, { ...wait, deadline: 0 }, timeOfDay)
     const isHeld = awaitsMissedTimers(this.state, job.id, wait)
     const end = present ?? (isHeld ? undefined : findWaitEnd(this.state, job.id, wait, timeOfDay))
-    jobs.checkSteps(job, [end?.step ?? { name: step, value: '', next: '' }])
+    jobs.steps.check(job, [end?.step ?? { name: step, value: '', next: '' }])
     if (earlier !== undefined && !isResumed) this.warnOfStrandedAnswer(job, earlier, step)
 
     if (end === undefined) {
@@ -143,13 +143,17 @@ export class Messages {
       return { status: 'pending', body: '' }
     }
 
-    jobs.set(endWait(this.state, job, end))
+    // The job may have waited for a worker since the wait was over.
+    const endedAt = Math.max(wait.since, end.message === undefined ? wait.deadline : (end.message.sentAt ?? timeOfDay))
+    const note = { kind: 'message', startedAt: wait.since, endedAt, attempts: 1 } as const
+    jobs.set(endWait(this.state, job, this.state.has('histories') ? { ...end, step: { ...end.step!, note } } : end))
     return { status: 'done', body: end.step!.value }
   }
 
   private recipientOf(selector: JobSelector): JobRecord | undefined {
     const { jobs, keys } = this.state
-    return this.state.select(selector) ?? (selector.id === 0 ? jobs.get(keys.failed.idOf(selector.key)) : undefined)
+    const last = selector.id === 0 ? jobs.get(keys.failed.idOf(selector.key)) : undefined
+    return this.state.select(selector) ?? (last?.state === 'failed' ? last : undefined)
   }
 
   /** Only the first answer counts, because a job may wait long for the worker that will take it. */
@@ -174,7 +178,7 @@ export class Messages {
     const subject = `the wait '${step}' of ${job === undefined ? 'the new job' : describeJob(job)}`
     const latest = job && waits.get(job.id)
     const wait = latest?.step === step ? latest : undefined
-    const isStored = job !== undefined && jobs.stepsOf(job).some(({ name }) => name === step)
+    const isStored = job !== undefined && jobs.steps.find(job, step) !== undefined
     if (isStored || (wait !== undefined && isOverdue(wait, sentAt))) return `${subject} is over`
 
     // Until a wait has begun, nobody knows which names it takes.

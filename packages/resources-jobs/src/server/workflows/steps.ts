@@ -1,7 +1,10 @@
+import type { DatedPosition } from '@copycat/state-machine'
 import { type JobRecord, sizeOfStep, type Step } from '../../formats/job-records.ts'
-import { type AttemptCounts, isUnfollowed, type StepOutcomes } from '../../formats/step-operations.ts'
+import { type AttemptCounts, type EndedStep, isUnfollowed, type StepOutcomes } from '../../formats/step-operations.ts'
+import { firstStepLimits, type NotedStep, type StepLimits, stepLimits } from '../../formats/step-records.ts'
 import type { SavedSteps } from '../../formats/worker-operations.ts'
 import type { QueueState } from '../queue-state.ts'
+import { checkRoomForCleanup, storeCleanup, withdrawCleanup } from './cleanups.ts'
 
 /** How the steps of an attempt are stored, and restart their job's count of attempts. */
 export class Steps {
@@ -12,60 +15,92 @@ export class Steps {
   }
 
   /**
-   * Implements `SaveSteps`. It restarts no count, because its worker goes on believing in the attempt that it was given.
+   * Implements `SaveSteps`. It restarts no count, because its worker goes on believing in the attempt that it was given, and it
+   * keeps the limits within which that worker can read the job again.
    * @throws {TooLargeError}
    */
   save({ id, token, steps }: SavedSteps): boolean {
     const job = this.state.activeJob({ id, token })
-    if (job !== undefined) this.store(job, steps, true)
+    if (job !== undefined) this.settle(job, this.store(job, steps, firstStepLimits), true)
     return job !== undefined
   }
 
   /** Implements `RecordSteps`. @throws {TooLargeError} */
-  record({ id, token, steps, failed, dependsOnCount }: StepOutcomes): AttemptCounts | undefined {
+  record(outcomes: StepOutcomes, { timeOfDay }: DatedPosition): AttemptCounts | undefined {
     const { jobs, tallies } = this.state
-    const active = this.state.activeJob({ id, token })
+    const { id, token, failed, dependsOnCount, culprit, cleanup, withdrawn } = outcomes
+    const active = this.state.activeJob(outcomes)
     if (active === undefined) return undefined
 
-    if (this.store(active, steps, dependsOnCount)) this.restartCount(jobs.get(id)!)
+    const steps = outcomes.steps.map((step) => this.noted(active, step, timeOfDay))
+    if (cleanup !== undefined && steps[0] !== undefined) checkRoomForCleanup(this.state, active, steps[0].name)
+
+    const stored = this.store(active, steps, stepLimits)
+    if (cleanup !== undefined && stored[0] !== undefined) storeCleanup(this.state, active, { step: stored[0].name, spec: cleanup })
+    if (withdrawn !== undefined && stored[0] !== undefined) withdrawCleanup(this.state, active, withdrawn)
+    if (this.settle(active, stored, dependsOnCount)) this.restartCount(jobs.get(id)!)
 
     const job = jobs.get(id)!
-    if (failed.length > 0 && !tallies.has(id)) {
+    if ((failed.length > 0 || culprit !== undefined) && !tallies.has(id)) {
       // Nobody has noted whether the handler went by its count when it stored these errors.
-      const hasErrors = jobs.stepsOf(job).some(({ next }) => next !== '')
+      const hasErrors = jobs.steps.of(job).some(({ next }) => next !== '')
       tallies.change(id, { floor: hasErrors ? job.attempts : 1 })
     }
+    if (culprit !== undefined) tallies.change(id, { culprit, culpritToken: token })
 
-    const failures = failed.map((name) => tallies.onFailed(job, name))
+    const failures = failed.map(({ name, duration }) => tallies.onFailed(job, name, Math.max(0, timeOfDay - duration)))
     return { attempt: job.attempts, maxAttempts: job.spec.maxAttempts, spared: tallies.of(id).spared, failures }
   }
 
-  /** @returns whether every step that has failed is stored now, and one of them by this call. */
-  private store(job: JobRecord, steps: readonly Step[], dependsOnCount: boolean): boolean {
-    const { jobs, tallies } = this.state
-    const stored = new Map(jobs.stepsOf(job).map((step, number) => [step.name, { step, number }]))
+  private noted(job: JobRecord, { name, value, next, kind, duration }: EndedStep, timeOfDay: number): NotedStep {
+    const { families, tallies } = this.state
+    const failed = tallies.failedStep(job.id, name)
+    const wait = kind === 'children' ? families.of(job.id).lastWait : undefined
+    const startedAt = (wait?.step === name ? wait.since : failed?.since) || Math.max(0, timeOfDay - duration)
 
-    // The command may be repeated in a new session.
-    const added = steps.filter(({ name }) => !stored.has(name))
-    const replacing = steps.filter((step) => this.replaces(step, stored.get(step.name)?.step))
-    if (added.length + replacing.length === 0) return false
+    // The last failure of a step with attempts of its own is counted before it is stored.
+    const attempts = (failed?.failures ?? 0) + Number(failed?.token !== job.token)
+    return { name, value, next, note: { kind, startedAt, endedAt: timeOfDay, attempts } }
+  }
 
-    const growth = replacing.reduce((sum, step) => sum + sizeOfStep(step) - sizeOfStep(stored.get(step.name)!.step), 0)
-    const grown = { ...job, stepBytes: job.stepBytes + growth }
-    jobs.checkSteps(grown, added)
+  /** @returns those of the steps that are new, because the command may be repeated in a new session. */
+  private store(job: JobRecord, steps: readonly NotedStep[], limits: StepLimits): NotedStep[] {
+    const { jobs } = this.state
+    const added: NotedStep[] = []
+    const replacing = new Map<number, NotedStep>()
+    let { stepBytes } = job
 
-    for (const step of replacing) jobs.addStep(job.id, stored.get(step.name)!.number, step)
-    jobs.set(jobs.withSteps(grown, added))
-    if (!tallies.has(job.id)) return false
+    for (const step of steps) {
+      const number = jobs.steps.numberOf(job, step.name)
+      const stored = number === undefined ? undefined : jobs.steps.at(job, number)
+      if (stored === undefined) added.push(step)
+      else if (this.replaces(step, stored)) {
+        replacing.set(number!, step.next === '' ? step : { ...step, note: stored.note })
+        stepBytes += sizeOfStep(step) - sizeOfStep(stored)
+      }
+    }
+    if (added.length + replacing.size === 0) return []
 
-    const settled = [...replacing, ...added].filter((step) => !isUnfollowed(step))
-    if (dependsOnCount && settled.some(({ next }) => next !== '')) tallies.change(job.id, { floor: tallies.countedOf(job) })
-    return settled.map(({ name }) => tallies.onStored(job.id, name)).includes(true)
+    const grown = { ...job, stepBytes }
+    jobs.steps.check(grown, added, limits)
+    for (const [number, step] of replacing) jobs.steps.put(job.id, number, step)
+    jobs.set(jobs.steps.withSteps(grown, added))
+    return [...replacing.values(), ...added]
   }
 
   /** An unfollowed error gives way when another step follows it, or when its step succeeds after the attempt's timeout. */
-  private replaces(step: Step, stored: Step | undefined): boolean {
-    return stored !== undefined && isUnfollowed(stored) && !isUnfollowed(step) && this.state.has('stepAttempts')
+  private replaces(step: Step, stored: Step): boolean {
+    return isUnfollowed(stored) && !isUnfollowed(step) && this.state.has('stepAttempts')
+  }
+
+  /** @returns whether every step that has failed is stored now, and one of them is among these. */
+  private settle(job: JobRecord, stored: readonly Step[], dependsOnCount: boolean): boolean {
+    const { tallies } = this.state
+    if (!tallies.has(job.id)) return false
+
+    const settled = stored.filter((step) => !isUnfollowed(step))
+    if (dependsOnCount && settled.some(({ next }) => next !== '')) tallies.change(job.id, { floor: tallies.countedOf(job) })
+    return settled.map(({ name }) => tallies.onStored(job.id, name)).includes(true)
   }
 
   private restartCount(job: JobRecord): void {

@@ -1,0 +1,74 @@
+import { ApplicationError } from '@copycat/protocol'
+import { describeJob, type JobRecord, wakeUpStep } from '../../formats/job-records.ts'
+import { isUnfollowed } from '../../formats/step-operations.ts'
+import type { NotedStep } from '../../formats/step-records.ts'
+import type { QueueState } from '../queue-state.ts'
+
+// How a job forgets steps, so that its next attempt runs them again. Each function returns the job, which the caller must store.
+
+/** Gives steps their attempts back, unless the handler has acted on their errors with another step. */
+export function withoutFailedSteps({ jobs, tallies }: QueueState, job: JobRecord): JobRecord {
+  if (!tallies.has(job.id)) return job
+  tallies.remove(job.id)
+
+  const first = jobs.steps.of(job).findIndex(isUnfollowed)
+  if (first === -1) return job
+
+  const kept = [...jobs.steps.from(job, first)].filter((step) => !isUnfollowed(step))
+  return jobs.steps.withSteps(jobs.steps.withoutFrom(job, first), kept)
+}
+
+/**
+ * Forgets a step of a failed job, and those that were stored after it.
+ * @throws {ApplicationError} before it changes anything.
+ */
+export function rewoundTo(state: QueueState, job: JobRecord, step: string): JobRecord {
+  const { jobs, cleanups, tallies, waits } = state
+  const refuse = (reason: string): never => {
+    throw new ApplicationError(`${describeJob(job)} can't be retried from '${step}', because ${reason}`, { outcome: 'not-applied' })
+  }
+
+  const stored = jobs.steps.numberOf(job, step)
+  if (stored === undefined && tallies.culpritOf(job) !== step) refuse('it has no such step')
+
+  const first = stored ?? jobs.steps.countOf(job)
+  const reason = whyUndone(state, job, first) ?? jobs.steps.from(job, first).map(whyKept).find(Boolean)
+  if (reason !== undefined) refuse(reason)
+
+  cleanups.setUndone(job.id, undefined)
+  if (stored !== undefined) waits.delete(job)
+  return jobs.steps.withoutFrom(job, first)
+}
+
+/** Why a job can't go on with so many steps after its clean-ups. */
+function whyUndone({ jobs, cleanups }: QueueState, job: JobRecord, count: number): string | undefined {
+  const mark = cleanups.undoneOf(job.id)
+  if (mark === undefined) return undefined
+  if (mark === 0) return 'its clean-up has undone work from before its restart. Add a new job'
+  if (count >= mark) return `its clean-up has undone the steps from '${jobs.steps.at(job, mark - 1)!.name}' on. Name that one`
+
+  // It would undo the work of the new run.
+  const open = cleanups.addedFor(job.id).find(({ id }) => !['completed', 'cancelled'].includes(jobs.get(id)?.state ?? ''))
+  return open && `its clean-up, job ${open.id}, has not completed. Wait for it, and retry or remove it if it has failed`
+}
+
+function whyKept({ name, value, note }: NotedStep): string | undefined {
+  if (name === wakeUpStep.name) return undefined
+  if (note === undefined) return `an earlier release has stored '${name}', which may hold a message or children`
+  if (note.kind === 'message' && value !== '') return `the message that '${name}' has read would be lost`
+  if (note.kind === 'addChildren' || note.kind === 'children') return `the children of '${name}' would run again`
+  return undefined
+}
+
+/** The job as it starts afresh. Its children go on as if it had completed, and its messages and clean-ups stay. */
+export function restarted(state: QueueState, job: JobRecord, data: string): JobRecord {
+  const { jobs, families, mailboxes, tallies, waits, restarts } = state
+  jobs.steps.remove(job)
+  tallies.remove(job.id)
+  waits.delete(job)
+  families.disown(job.id)
+  mailboxes.ageKeys(job.id)
+  restarts.set(job.id, (restarts.get(job.id) ?? 0) + 1)
+
+  return { ...job, spec: { ...job.spec, data }, place: 0, attempts: 0, interruptions: 0, stepBytes: 0, error: '', output: '' }
+}
