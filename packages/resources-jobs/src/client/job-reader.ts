@@ -6,6 +6,7 @@ import { needsRetired, RetiredReads, type SubmitQuery } from '../formats/retired
 import type { StoredSchedule } from '../formats/schedule-operations.ts'
 import { cursorOf, type FoundJobs, type ListRequest } from '../formats/selection-operations.ts'
 import type { AllSettings } from '../formats/settings.ts'
+import { ReadSteps } from '../formats/step-operations.ts'
 import {
   type GroupRequest,
   type View,
@@ -45,7 +46,7 @@ export class JobReader {
 
   async get<T, R>(selector: JobSelector): Promise<JobInfo<T, R> | undefined> {
     const stored = await this.read(ViewJob, selector, (retired) => retired.job(selector))
-    return stored && infoOf(this.context, stored)
+    return stored && this.infoOf(stored)
   }
 
   /** The cursor of the last job in a list, or 0, and the cluster's time of day. */
@@ -104,10 +105,9 @@ export class JobReader {
 
     for (let { after = 0 } = selection; ;) {
       const found = await this.find({ ...request, after })
-      const jobs = found.jobs
-        .filter(({ job }) => cursorOf(job, request) <= last)
-        .map((stored) => infoOf<T, R>(this.context, stored))
-        .filter((job) => text === '' || containsText(job, text))
+      const listed = found.jobs.filter(({ job }) => cursorOf(job, request) <= last)
+      const infos = await Promise.all(listed.map((stored) => this.infoOf<T, R>(stored)))
+      const jobs = infos.filter((job) => text === '' || containsText(job, text))
 
       const isLast = found.next === 0 || (!reverse && found.next >= last)
       if (isLast || jobs.length > 0) return { jobs, next: isLast ? undefined : found.next }
@@ -129,6 +129,19 @@ export class JobReader {
       left -= jobs.length
       after = next
     }
+  }
+
+  /** A view has only the first page of a job's steps. If the job restarts or goes meanwhile, the rest is left out. */
+  private async infoOf<T, R>(stored: LinkedJob): Promise<JobInfo<T, R>> {
+    const { stepCount = 0, restarts = 0 } = stored.story ?? {}
+    const steps = [...stored.steps]
+
+    while (steps.length < stepCount) {
+      const page = await this.submit(new ReadSteps({ id: stored.job.id, token: 0, from: steps.length }))
+      if (page?.restarts !== restarts || page.steps.length === 0) break
+      steps.push(...page.steps)
+    }
+    return infoOf(this.context, { ...stored, steps })
   }
 
   /** @param fallback answers for a cluster that hasn't switched to the views yet. */
