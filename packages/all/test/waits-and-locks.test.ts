@@ -57,6 +57,7 @@ it.each<[string, Handler]>([
 
 it.each<[string, Handler]>([
   ['after withLock', (job, lock) => lock.withLock(() => job.step('a', ignore)).then(() => job.sleep('nap', 1_000))],
+  ['that only looks', (job, lock) => lock.withLock(() => job.waitForMessage('look', 'stop', { timeout: 0 }))],
   ['after a release', (job, lock) => lock.lock().then((handle) => handle.release().then(() => job.sleep('nap', 1_000)))],
   [
     'beside a callback of withLock',

@@ -20,7 +20,7 @@ import {
 import * as retired from '../src/formats/retired/operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { firstSettings } from '../src/formats/settings.ts'
-import { RecordSteps } from '../src/formats/step-operations.ts'
+import * as steps from '../src/formats/step-operations.ts'
 import * as views from '../src/formats/views.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import * as flows from '../src/formats/workflow-operations.ts'
@@ -50,6 +50,7 @@ const stored = { job, steps: [step], session: 10 }
 const detailed = { ...stored, failures: [{ attempt: 1, startedAt: 2, duration: 3, session: 4, error: 'é' }] }
 const conditions = { name: 'n', group: 'g', enteredBy: 300, text: 'é' }
 
+const notedStep = { ...step, note: { kind: 'children', startedAt: 1, endedAt: 300, attempts: 2 } } as const
 const stepId = { ...attempt, step: 'sé' }
 const message = { name: 'né', body: 'b\xff' }
 const wait = { kind: 'children', step: 'sé', names: ['n'], since: 1, deadline: 2, token: 3, isParked: true } as const
@@ -136,11 +137,22 @@ const operations = {
     messageAdd: full,
   }),
   restoreLinkedJob: new RestoreLinkedJob({ stored: detailed, keyTtl: 300, number: 2, hadKeyLast: true }),
-  recordSteps: new RecordSteps({ ...attempt, steps: [step], failed: ['fé'], dependsOnCount: true }),
+  recordSteps: new steps.RecordSteps({
+    ...{ ...attempt, steps: [{ ...step, kind: 'withdrawCleanup', duration: 300 }], failed: [{ name: 'fé', duration: 2 }] },
+    ...{ seenCount: 3, believesLast: true, culprit: 'cé', cleanup: spec, withdrawn: 'wé' },
+  }),
+  readSteps: new steps.ReadSteps({ ...attempt, from: 2 }),
+  restart: new steps.Restart({ ...attempt, data: 'd\xff' }),
+  retryFrom: new steps.RetryFrom({ id: 300, step: 'sé' }),
+  endWait: new flows.EndWait({ ...stepId, names: ['a', 'é'], timeout: 300 }),
+  'restoreDetail, of a workflow': new RestoreDetail({
+    ...{ number: 300, steps: { first: 1, steps: [notedStep] }, restarts: 2, undone: 3, keptMessage: message, isHistoryLost: true },
+    ...{ storedCleanup: { step: 'sé', spec }, addedCleanup: { id: 300, origin: 4, step: 'sé', hasEnded: true } },
+  }),
   'restoreDetail, of attempts': new RestoreDetail({
     number: 300,
-    tally: { earlier: 1, spared: 2, floor: 3, token: 300, pending: 4, steps: 5 },
-    failedStep: { name: 'fé', failures: 2, token: 300 },
+    tally: { earlier: 1, spared: 2, floor: 3, token: 300, pending: 4, steps: 5, culprit: 'cé', culpritToken: 6 },
+    failedStep: { name: 'fé', failures: 2, since: 3, token: 300 },
   }),
   changeSettings: new jobs.ChangeSettings({ isPaused: true, groupRateLimit: rateLimit, completedCount: 0, fairGroups: true }),
   changeGroup: new ChangeGroup({ group: 'g', isPaused: true, concurrency: 2, rateLimit }),
@@ -212,6 +224,24 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
   schedules: [operations.schedules, [{ spec: schedule('s'), state }]],
   viewJob: [operations.viewJob, linked],
   'viewJob, with restarted attempts': [operations.viewJob, { ...linked, attempts: { total: 300, counted: 2 } }],
+  'viewJob, with a story': [
+    operations.viewJob,
+    {
+      ...linked,
+      steps: [notedStep],
+      story: {
+        ...{ stepCount: 300, restarts: 1, failedStep: 'fé', isHistoryLost: true, messages: [message] },
+        ...{ cleanups: [{ step: 'sé', id: 2 }], cleanupOf: 3 },
+      },
+    },
+  ],
+  readSteps: [
+    operations.readSteps,
+    {
+      ...{ steps: [notedStep], count: 300, restarts: 1, reached: 'ré' },
+      assignment: { attempt: 2, timeOfDay: 4, addedAt: 3, spec, steps: [] },
+    },
+  ],
   recordSteps: [operations.recordSteps, { attempt: 1, maxAttempts: 300, spared: 2, failures: [3] }],
   viewJobs: [operations.viewJobs, { jobs: [linked], next: 300, timeOfDay: 301 }],
   viewCounts: [operations.viewCounts, allCounts],

@@ -6,7 +6,7 @@ import type { Calendar } from '../src/calendar/calendar.ts'
 import { AddInheritingChildren, AwaitChildrenUntil } from '../src/formats/child-operations.ts'
 import { endOfDelay } from '../src/formats/clock-skew.ts'
 import { ChangeGroup } from '../src/formats/group-operations.ts'
-import type { JobInput, JobRecord } from '../src/formats/job-records.ts'
+import type { JobInput, JobRecord, Step } from '../src/formats/job-records.ts'
 import { openInput } from '../src/formats/open-records.ts'
 import * as jobs from '../src/formats/operations.ts'
 import { SetSchedule, Unschedule } from '../src/formats/schedule-operations.ts'
@@ -22,7 +22,7 @@ import {
 import * as retired from '../src/formats/retired/operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { firstSettingsChangeField, noRateLimit } from '../src/formats/settings.ts'
-import { RecordSteps } from '../src/formats/step-operations.ts'
+import { RecordSteps, Restart, RetryFrom, type StepOutcomes } from '../src/formats/step-operations.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import * as flows from '../src/formats/workflow-operations.ts'
 import { DistributedJobQueue, type JobState } from '../src/index.ts'
@@ -42,6 +42,11 @@ function listJobs(log: Recorder, queue: number, state: JobState): JobRecord[] {
 
 function finishActiveJobs(log: Recorder, queue: number, outcome: workers.AttemptOutcome): void {
   for (const { id, token } of listJobs(log, queue, 'active')) log.send(queue, new workers.Finish(report({ id, token, outcome })))
+}
+
+function recordOf(attempt: workers.AttemptId, steps: readonly Step[], others: Partial<StepOutcomes> = {}): Command<unknown> {
+  const ended = steps.map((step) => ({ ...step, kind: 'step' as const, duration: 7 }))
+  return new RecordSteps({ ...attempt, steps: ended, failed: [], seenCount: 0, believesLast: false, ...others })
 }
 
 function pickJob({ random, timeOfDay }: Recorder): JobInput {
@@ -543,9 +548,9 @@ describeReplay(
       for (const { id, token } of listJobs(log, queue, 'active')) {
         const name = random.pick(names)
         const steps = random.chance(0.6) ? [{ name, value: 'v', next: random.pick(['', '', name, 'next']) }] : []
-        const failed = names.filter(() => random.chance(0.15))
+        const failed = names.filter(() => random.chance(0.15)).map((other) => ({ name: other, duration: 5 }))
         if (random.chance(0.2)) log.send(queue, new workers.SaveSteps({ id, token, steps }))
-        else log.trySend(queue, new RecordSteps({ id, token, steps, failed, dependsOnCount: random.chance(0.3) }))
+        else log.trySend(queue, recordOf({ id, token }, steps, { failed, seenCount: random.pick([0, 0, 2]), believesLast: false }))
         if (random.chance(0.3)) continue
 
         const outcome = random.pick(['failed', 'failed', 'failed', 'stopped', 'snoozed', 'completed'] as const)
@@ -560,6 +565,37 @@ describeReplay(
   },
   3,
 )
+
+describeReplay(url, 'cleanups-and-restarts', types, (log) => {
+  const { random } = log
+  const queue = log.create(DistributedJobQueue)
+  const names = ['a', 'b', 'c', 'd']
+  log.send(queue, startWorker(1, 3))
+  log.send(queue, new jobs.ChangeSettings({ completedCount: 20 }))
+
+  for (const round of range(200)) {
+    const data = random.pick(['d', 'd'.repeat(600)])
+    if (round % 3 === 0) log.send(queue, new jobs.Add([input({ data, key: random.pick(['', 'k']) }, { replaces: true })]))
+
+    for (const { id, token } of listJobs(log, queue, 'active')) {
+      const name = random.pick(names)
+      const effects = random.pick([{}, { culprit: name }, { cleanup: input().spec }, { withdrawn: random.pick(names) }])
+      if (random.chance(0.7)) log.send(queue, recordOf({ id, token }, [{ name, value: 'v', next: '' }], effects))
+      if (random.chance(0.1)) log.trySend(queue, new flows.SendMessage({ job: byId(id), message: { name, body: 'b' }, key: name }))
+      if (random.chance(0.1)) log.trySend(queue, new flows.EndWait({ id, token, step: 'wait', names, timeout: 0 }))
+      if (random.chance(0.08)) log.send(queue, new jobs.Cancel(byId(id)))
+
+      const outcome = random.pick(['restart', 'completed', 'unrecoverable', 'none', 'none', 'none'] as const)
+      if (outcome === 'restart') log.send(queue, new Restart({ id, token, data }))
+      else if (outcome !== 'none') log.send(queue, new workers.Finish(report({ id, token, outcome })))
+    }
+
+    for (const { id } of listJobs(log, queue, 'failed').slice(-3))
+      log.trySend(queue, random.chance(0.2) ? new jobs.Retry(byId(id)) : new RetryFrom({ id, step: random.pick(names) }))
+    log.advance(1_000)
+    if (round % 40 === 0) log.takeSnapshot()
+  }
+})
 
 describeReplay(
   url,

@@ -5,7 +5,6 @@ import type { ChildJob, CleanupJob, Job } from '../job-types.ts'
 import type { ChildWaitOptions, MessageWaitOptions } from '../workflow-types.ts'
 import type { AttemptFlow } from './attempt-flow.ts'
 import type { AttemptWaits } from './attempt-waits.ts'
-import { publicLimit } from './job-options.ts'
 import { occurrenceOf, optionalText } from './job-values.ts'
 
 /** The part of an attempt that its handler can use. */
@@ -14,10 +13,27 @@ export interface JobControls extends Pick<
   'id' | 'token' | 'signal' | 'updateProgress' | 'suspended' | 'snooze' | 'sleep' | 'precondition'
 > {
   readCount(): number
+  readLimit(): number
   askIfReplaying(): boolean
   restart(data: unknown): void
   openFlow(): AttemptFlow
   openWaits(): AttemptWaits
+}
+
+const controlsKey: unique symbol = Symbol('controls')
+
+// These belong to the job itself, so that spreading it or turning it into JSON keeps them.
+const countAccessor = /* @__PURE__ */ accessorOf((controls) => controls.readCount())
+const limitAccessor = /* @__PURE__ */ accessorOf((controls) => controls.readLimit())
+
+function accessorOf(read: (controls: JobControls) => number): PropertyDescriptor {
+  return {
+    enumerable: true,
+    configurable: true,
+    get(this: ActiveJob<unknown>): number {
+      return read(this[controlsKey])
+    },
+  }
 }
 
 /** The argument of a handler. Its methods are bound, so that a handler can destructure it. */
@@ -27,7 +43,7 @@ export class ActiveJob<T> implements Job<T> {
   readonly key: string | undefined
   readonly group: string | undefined
   readonly priority: number
-  maxAttempts: number
+  declare readonly maxAttempts: number
   readonly addedAt: number
   readonly schedule: Job<T>['schedule']
   readonly traceContext: string | undefined
@@ -35,60 +51,51 @@ export class ActiveJob<T> implements Job<T> {
   readonly token: number
   /** Set once the job's data is decoded. If decoding fails, it stays undefined, and `onFailed` still gets the job. */
   data = undefined as T
-  readonly updateProgress = (value: unknown): void => this.#controls.updateProgress(value)
-  readonly snooze = (delay: Duration): never => this.#controls.snooze(delay)
-  readonly step = ((...call: Parameters<AttemptFlow['step']>) => this.#controls.openFlow().step(...call)) as Job<T>['step']
-  readonly sleep = (name: string, delay: Duration): Promise<void> => this.#wait(name, () => this.#controls.sleep(name, delay))
+  readonly updateProgress = (value: unknown): void => this[controlsKey].updateProgress(value)
+  readonly snooze = (delay: Duration): never => this[controlsKey].snooze(delay)
+  readonly step = ((...call: Parameters<AttemptFlow['step']>) => this[controlsKey].openFlow().step(...call)) as Job<T>['step']
+  readonly sleep = (name: string, delay: Duration): Promise<void> => this.#wait(name, () => this[controlsKey].sleep(name, delay))
   readonly waitForMessage = ((step: string, names: unknown, options?: MessageWaitOptions) =>
-    this.#wait(step, () => this.#controls.openWaits().waitForMessage(step, names, options))) as Job<T>['waitForMessage']
+    this.#wait(step, () => this[controlsKey].openWaits().waitForMessage(step, names, options), options?.timeout === 0)) as Job<T>['waitForMessage']
   readonly addChildren = (step: string, jobs: Iterable<ChildJob<unknown>>): Promise<void> =>
-    this.#controls.openWaits().children.addChildren(step, jobs)
+    this[controlsKey].openWaits().children.addChildren(step, jobs)
   readonly waitForChildren = ((step: string, options?: ChildWaitOptions) =>
-    this.#wait(step, () => this.#controls.openWaits().children.waitForChildren(step, options))) as Job<T>['waitForChildren']
-  readonly addCleanup = (step: string, job: CleanupJob<unknown>): Promise<void> => this.#controls.openFlow().addCleanup(step, job)
-  readonly withdrawCleanup = (step: string): Promise<void> => this.#controls.openFlow().withdrawCleanup(step)
-  readonly restart = ((data: unknown) => this.#controls.restart(data)) as Job<T>['restart']
-  readonly precondition = (): Precondition => this.#controls.precondition()
-  /** A `#private` field, so that it does not appear when the application logs the job. */
-  readonly #controls: JobControls
-
-  /** An accessor of the job itself, so that spreading the job or turning it into JSON keeps it. */
-  static readonly #attempt: PropertyDescriptor = {
-    enumerable: true,
-    configurable: true,
-    get(this: ActiveJob<unknown>): number {
-      return this.#controls.readCount()
-    },
-  }
+    this.#wait(step, () => this[controlsKey].openWaits().children.waitForChildren(step, options))) as Job<T>['waitForChildren']
+  readonly addCleanup = (step: string, job: CleanupJob<unknown>): Promise<void> => this[controlsKey].openFlow().addCleanup(step, job)
+  readonly withdrawCleanup = (step: string): Promise<void> => this[controlsKey].openFlow().withdrawCleanup(step)
+  readonly restart = ((data: unknown) => this[controlsKey].restart(data)) as Job<T>['restart']
+  readonly precondition = (): Precondition => this[controlsKey].precondition()
+  /** It isn't enumerable, so logs don't show it. A `#private` field would fail for a proxy of the job. */
+  declare readonly [controlsKey]: JobControls
 
   constructor(controls: JobControls, { addedAt, spec }: Assignment) {
-    this.#controls = controls
+    Object.defineProperty(this, controlsKey, { value: controls })
     this.id = controls.id
     this.name = optionalText(spec.name)
     this.key = optionalText(spec.key)
     this.group = optionalText(spec.group)
     this.priority = spec.priority
-    this.maxAttempts = publicLimit(spec.maxAttempts)
+    Object.defineProperty(this, 'maxAttempts', limitAccessor)
     this.addedAt = addedAt
     this.schedule = occurrenceOf(spec)
     this.traceContext = optionalText(spec.traceContext)
-    Object.defineProperty(this, 'attempt', ActiveJob.#attempt)
+    Object.defineProperty(this, 'attempt', countAccessor)
     this.token = controls.token
   }
 
   get signal(): AbortSignal {
-    return this.#controls.signal
+    return this[controlsKey].signal
   }
 
   get isReplaying(): boolean {
-    return this.#controls.askIfReplaying()
+    return this[controlsKey].askIfReplaying()
   }
 
   get suspended(): Promise<never> {
-    return this.#controls.suspended
+    return this[controlsKey].suspended
   }
 
-  #wait<V>(name: string, start: () => Promise<V>): Promise<V> {
-    return this.#controls.openFlow().wait(name, start)
+  #wait<V>(name: string, start: () => Promise<V>, onlyLooks: boolean = false): Promise<V> {
+    return this[controlsKey].openFlow().wait(name, start, onlyLooks)
   }
 }

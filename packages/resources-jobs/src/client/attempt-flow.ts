@@ -51,6 +51,8 @@ interface FlowHost {
 /** A sleep or wait that the handler has called, and that has not settled. */
 interface OpenWait {
   readonly name: string
+  /** Whether its timeout is 0, so that it may be called under a lock. */
+  readonly onlyLooks: boolean
   isAwaited: boolean
   /** Set once it is known not to end in this attempt: the milliseconds for which the job then sleeps. */
   delay: number | undefined
@@ -130,7 +132,7 @@ export class AttemptFlow {
   runAlone<V>(name: string, fn: () => V | PromiseLike<V>, kind: StepKind): Promise<V> {
     const { steps } = this
     this.checkMayBegin(name)
-    this.checkHoldsNothing(name)
+    if (!this.openWaits.values().every(({ onlyLooks }) => onlyLooks)) this.checkHoldsNothing(name)
     if (steps.isBusy || this.openWaits.size > 1) throw this.refuseOverlap(name)
 
     // The failed step would have ended before this wait began.
@@ -139,8 +141,8 @@ export class AttemptFlow {
   }
 
   /** @param start begins a sleep or wait, and throws {@link StillWaiting} if that goes on. */
-  wait<V>(name: string, start: () => Promise<V>): Promise<V> {
-    const wait: OpenWait = { name, isAwaited: false, delay: undefined }
+  wait<V>(name: string, start: () => Promise<V>, onlyLooks: boolean): Promise<V> {
+    const wait: OpenWait = { name, onlyLooks, isAwaited: false, delay: undefined }
     const outcome = this.guard(name, () => this.keepOpen(wait, start))
 
     return watchAwaits(outcome, () => {
@@ -242,12 +244,12 @@ export class AttemptFlow {
 
       wait.delay = error instanceof StillWaiting ? error.delay : 0
       if (wait.isAwaited) this.owner.leave({ kind: 'wait', delay: wait.delay })
-      return this.strand([])
+      return this.strand(wait.onlyLooks ? heldLocks() : [])
     }
   }
 
-  private onAwaited({ name, delay }: OpenWait): void {
-    const locks = heldLocks()
+  private onAwaited({ name, onlyLooks, delay }: OpenWait): void {
+    const locks = onlyLooks ? [] : heldLocks()
     if (locks.length > 0) {
       this.failUnderLock(name, locks[0]!)
       void this.strand(locks)

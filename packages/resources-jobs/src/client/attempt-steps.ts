@@ -30,8 +30,10 @@ export interface StepOwner extends AttemptId {
   readonly isReleased: boolean
   readonly isPaused: boolean
   readonly isOver: boolean
-  /** Whether the handler has read `job.attempt` outside of its steps. */
-  readonly hasReadCount: boolean
+  /** The highest `job.attempt` that the handler has read outside of its steps, or 0. */
+  readonly seenCount: number
+  /** Whether it has read that and `job.maxAttempts`, and they were equal. */
+  readonly believesLast: boolean
   /** Called when the cluster answers that the attempt is no longer active. */
   onLost(): void
   /** Called when a step is stored, which may have restarted the count of attempts. */
@@ -125,10 +127,13 @@ export class AttemptSteps {
 
   /**
    * Sends a command of a step until it is answered, or the attempt is interrupted. No handler can catch a refusal for good.
-   * @param waitsForRoom whether a quota is waited out, as when a step is stored.
+   * @param overQuota is sent instead if a quota refuses the command.
    */
-  async submit<C extends Command<unknown>>(name: string, command: C, waitsForRoom: boolean = false): Promise<ResultOf<C>> {
-    const answer = waitsForRoom ? this.store.submitWhenThereIsRoom(name, command) : this.queue.submitWithRetry(command, true)
+  async submit<C extends Command<unknown>>(name: string, command: C, overQuota?: C): Promise<ResultOf<C>> {
+    const answer = this.queue.submitWithRetry(command, true).catch((error: unknown) => {
+      if (overQuota === undefined || !CopycatError.is(error, 'COPYCAT_QUOTA')) throw error
+      return this.queue.submitWithRetry(overQuota, true)
+    })
     this.store.delayReportUntil(answer)
     await this.whenAnswered(answer)
 

@@ -1,5 +1,6 @@
 import { LockLostError } from '@copycat/core'
-import { AwaitMessage, type WaitStatus } from '../formats/workflow-operations.ts'
+import { AwaitMessage, EndWait, type WaitStatus } from '../formats/workflow-operations.ts'
+import { hasQueueRule } from '../revisions.ts'
 import type { JobMessage, MessageWaitOptions, StepKind } from '../workflow-types.ts'
 import { AttemptChildren } from './attempt-children.ts'
 import type { AttemptSteps, StepOwner } from './attempt-steps.ts'
@@ -44,7 +45,8 @@ export class AttemptWaits {
     const receive = async (): Promise<JobMessage | undefined> => {
       const lengthened = timeout === undefined ? undefined : owner.byBothClocks(timeout)
       const request = { id: owner.id, token: owner.token, step, names, timeout: lengthened }
-      const { status, body } = await steps.submit(step, new AwaitMessage(request), true)
+      const canEnd = hasQueueRule(queue.client.revision, 'handlersEndWaits')
+      const { status, body } = await steps.submit(step, new AwaitMessage(request), canEnd ? new EndWait(request) : undefined)
       this.checkDone(status)
       return steps.validate(() => decodeValue(queue.context, body))
     }

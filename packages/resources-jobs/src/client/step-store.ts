@@ -114,7 +114,7 @@ export class StepStore {
   }
 
   /** Sends a command until it is answered. A quota is waited out, unless the attempt is interrupted. */
-  async submitWhenThereIsRoom<C extends Command<unknown>>(name: string, command: C): Promise<ResultOf<C>> {
+  private async submitWhenThereIsRoom<C extends Command<unknown>>(name: string, command: C): Promise<ResultOf<C>> {
     const { owner, queue, log } = this
     for (let tries = 1; ; tries++) {
       try {
@@ -129,12 +129,12 @@ export class StepStore {
   }
 
   private recordOf(steps: readonly Step[], failed: readonly string[], effects?: Optional<StepEffects>): InstanceType<typeof RecordSteps> {
-    const { id, token, hasReadCount: dependsOnCount } = this.owner
+    const { id, token, seenCount, believesLast } = this.owner
     const now = this.queue.client.monotonic()
     const tried = (name: string): TriedStep => ({ name, duration: Math.round(now - (this.started.get(name)?.at ?? now)) })
     const ended = steps.map((step) => ({ ...step, ...tried(step.name), kind: this.started.get(step.name)?.kind ?? 'step' }))
 
-    return new RecordSteps({ id, token, steps: ended, failed: failed.map(tried), dependsOnCount, ...effects })
+    return new RecordSteps({ id, token, steps: ended, failed: failed.map(tried), seenCount, believesLast, ...effects })
   }
 
   /** Giving up on a quota would run the step again. Never rejects. */

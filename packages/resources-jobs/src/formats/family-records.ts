@@ -32,6 +32,8 @@ export interface LastWait {
   readonly deadline: number
   /** The attempt that has last asked. */
   readonly token: number
+  /** Whether a later step has failed, perhaps after some of its work, or a later wait has begun. */
+  readonly isClosed: boolean
   /** Whether the parent has since failed, and was retried. */
   readonly isParentRetried: boolean
   /** Whether a child may have been retried without the parent's copy showing it. */
@@ -56,6 +58,7 @@ export const familyAdditions: Fields<FamilyAdditions> = {
     before: horizonField,
     deadline: countField,
     token: countField,
+    isClosed: flagField,
     isParentRetried: flagField,
     isStale: flagField,
   }),

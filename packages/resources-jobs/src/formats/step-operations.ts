@@ -38,8 +38,10 @@ interface FirstOutcomes extends AttemptId {
   readonly steps: readonly EndedStep[]
   /** The steps that have failed in this attempt, and are not stored. */
   readonly failed: readonly TriedStep[]
-  /** Whether the handler has read `job.attempt`, and so may have chosen by it to go on after the errors among `steps`. */
-  readonly dependsOnCount: boolean
+  /** The highest `job.attempt` that the handler has read, or 0. It may have chosen by it to go on after an error. */
+  readonly seenCount: number
+  /** Whether it has also read that this is the last attempt, and so may give up at its next error. */
+  readonly believesLast: boolean
 }
 
 /** What else a {@link RecordSteps} can say. */
@@ -73,7 +75,8 @@ export const stepOutcomesInput: OpenInput<StepOutcomes> = openInput<FirstOutcome
     ...attemptFields,
     steps: listField(recordField<EndedStep>(endedFields), stepLimits.count),
     failed: listField(recordField<TriedStep>(triedFields), stepLimits.count),
-    dependsOnCount: flagField,
+    seenCount: countField,
+    believesLast: flagField,
   }),
   {
     culprit: { field: nameField, rule: 'histories' },

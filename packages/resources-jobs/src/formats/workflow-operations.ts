@@ -88,12 +88,26 @@ export interface MessageRequest extends StepId {
   readonly timeout: number | undefined
 }
 
+const requestFields = { ...stepFields, names: namesField, timeout: optionalField(rangeField(0, limits.duration)) }
+const answerField = recordField<{ status: WaitStatus; body: string }>({ status: statusField, body: opaqueField })
+
 /** Stores the first message with one of the names as the step, or begins a wait for it. After the timeout, the step is empty. */
 export const AwaitMessage: CommandType<MessageRequest, { status: WaitStatus; body: string }> = defineCommand(
   'awaitMessage',
-  { ...stepFields, names: namesField, timeout: optionalField(rangeField(0, limits.duration)) },
-  recordField<{ status: WaitStatus; body: string }>({ status: statusField, body: opaqueField }),
+  requestFields,
+  answerField,
   makesProgress,
+)
+
+/**
+ * Like {@link AwaitMessage}, for a job that was woken from this wait, and is refused otherwise. No quota refuses it, because the
+ * step takes about the room that the wait and the message free, and the job's end may be what a full queue needs.
+ */
+export const EndWait: CommandType<MessageRequest, { status: WaitStatus; body: string }> = defineCommand(
+  'endWait',
+  requestFields,
+  answerField,
+  { allowedOverQuota: true, since: 4 },
 )
 
 /** Returns the counts of all the job's children. If none is unfinished, their outcomes are final from now on. */

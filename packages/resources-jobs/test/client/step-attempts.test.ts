@@ -103,6 +103,45 @@ describe("a job's count of attempts", () => {
     expect(await job()).toMatchObject({ state: 'completed', attemptsMade: 3 })
   })
 
+  it('rises again for a fallback that was chosen by what the handler had read before the restart', async () => {
+    const { flaky } = flakiness()
+    const handler: JobHandler<string, unknown> = async ({ attempt, step, sleep }) => {
+      await step('reserve', flaky('reserve', 2))
+      await step('charge', flaky('charge', 9)).catch((error: unknown) => {
+        if (attempt < 3) throw error
+        return step('invoice', ignore)
+      })
+      await sleep('grace', day)
+    }
+    const { shop, job } = await startWorkflow(handler)
+    await job()
+
+    await shop.pass(2 * day)
+
+    expect(await job()).toMatchObject({ state: 'completed', attemptsMade: 3 })
+  })
+
+  it("doesn't restart in an attempt that the handler knows to be the last", async () => {
+    const { log, flaky } = flakiness()
+    const handler: JobHandler<string, unknown> = async (job) => {
+      const isLast = job.attempt === job.maxAttempts
+      await job.step('charge', flaky('charge', 1))
+      await job.step('ship', flaky('ship', 1)).catch((error: unknown) => {
+        if (isLast) log.push('refund')
+        throw error
+      })
+    }
+
+    expect(await endOf(handler, { attempts: 2 })).toMatchObject({ state: 'failed' })
+    expect(log).toEqual(['charge', 'charge', 'ship', 'refund'])
+  })
+
+  it('can be read from a copy or a proxy of the job', async () => {
+    const { result } = await endOf((job) => [{ ...job }, new Proxy(job, {})].map(({ attempt, maxAttempts }) => [attempt, maxAttempts]), { attempts: 3 })
+
+    expect(result).toEqual(Array.from({ length: 2 }, () => [1, 3]))
+  })
+
   it('is shared by all steps before revision 4', async () => {
     const { flaky } = flakiness()
     const { queue } = await openShop(3)

@@ -2,7 +2,9 @@ import { memoryOf } from '@copycat/state-machine'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { JobRecord } from '../../src/formats/job-records.ts'
+import { stepLimits } from '../../src/formats/step-records.ts'
 import { JobTable } from '../../src/server/jobs/job-table.ts'
+import { StepTable } from '../../src/server/jobs/step-table.ts'
 
 function jobOf(group: string, fields: Pick<JobRecord, 'id' | 'state' | 'position' | 'since'>): JobRecord {
   const spec = { data: '', name: '', group, key: '', traceContext: '', schedule: '' }
@@ -20,8 +22,7 @@ const change = fc.record({
 })
 
 const tables = fc.array(change, { size: 'medium' }).map((changes) => {
-  const table = new JobTable(
-    () => {},
+  const table = new JobTable(new StepTable(() => undefined, () => stepLimits),
     () => {},
   )
   for (const [step, { kind, id, ...fields }] of changes.entries()) {
@@ -72,8 +73,7 @@ describe('the table of jobs', () => {
   })
 
   it('indexes a group with one job in little more memory than its name takes', () => {
-    const { groups } = new JobTable(
-      () => {},
+    const { groups } = new JobTable(new StepTable(() => undefined, () => stepLimits),
       () => {},
     )
     const add = (id: number) => groups.add(jobOf(`g${id}`, { id, position: id, state: 'waiting', since: 0 }))

@@ -6,10 +6,12 @@ import { ReserveIds, RestoreDetail, RestoreLink, RestoreLinkedJob } from '../../
 import * as retired from '../../src/formats/retired/operations.ts'
 import { RecordSteps } from '../../src/formats/step-operations.ts'
 import { ViewJobs } from '../../src/formats/views.ts'
+import { ViewJob } from '../../src/formats/views.ts'
 import { finishOf } from '../../src/formats/worker-operations.ts'
 import * as flows from '../../src/formats/workflow-operations.ts'
+import type { JobState } from '../../src/index.ts'
 import { JobQueueStateMachine } from '../../src/server/job-queue-state-machine.ts'
-import { byId, input, report, startWorker } from '../samples.ts'
+import { byId, input, page, report, startWorker } from '../samples.ts'
 
 function openQueue() {
   const tester = new StateMachineTester(new JobQueueStateMachine())
@@ -107,7 +109,7 @@ describe('a restored queue', () => {
 
 it('a restored job keeps the failures of its steps', () => {
   const fail = ({ session, attempt }: Queue) =>
-    session.submit(new RecordSteps({ ...attempt('job'), steps: [], failed: ['charge'], dependsOnCount: false }))
+    session.submit(new RecordSteps({ ...attempt('job'), steps: [], failed: [{ name: 'charge', duration: 0 }], seenCount: 0, believesLast: false }))
   const old = openQueue()
   old.session.submit(startWorker(1))
   old.session.submit(new jobs.Add([input({ key: 'job' })]))
@@ -120,6 +122,56 @@ it('a restored job keeps the failures of its steps', () => {
   copy.tester.advance(10)
 
   expect(fail(copy)).toMatchObject({ attempt: 2, spared: 1, failures: [2] })
+})
+
+describe('a restored workflow', () => {
+  /** An active job with two clean-ups. */
+  function openBooking(): Queue {
+    const queue = openQueue()
+    queue.session.submit(startWorker(1))
+    queue.session.submit(new jobs.Add([input({ key: 'trip' })]))
+    for (const name of ['flight', 'hotel']) {
+      const steps = [{ name, value: '', next: '', kind: 'addCleanup', duration: 0 } as const]
+      const outcomes = { ...queue.attempt('trip'), steps, failed: [], seenCount: 0, believesLast: false }
+      queue.session.submit(new RecordSteps({ ...outcomes, cleanup: input({ name }).spec }))
+    }
+    return queue
+  }
+
+  function restoreAll({ tester }: Queue): Queue {
+    const copy = openQueue()
+    for (const command of tester.machine.recreate(tester.time, 4)) copy.session.submit(command)
+    return copy
+  }
+
+  const namesIn = ({ session }: Queue, state: JobState) =>
+    session.submit(new retired.ListJobs(page(state))).jobs.map(({ job }) => job.spec.name)
+
+  it.each(['before its cancel', 'during its cancel', 'after its cancel'])('adds each clean-up once if the backup was %s', (when) => {
+    const old = openBooking()
+    const attempt = old.attempt('trip')
+    if (when !== 'before its cancel') old.session.submit(new jobs.Cancel(byId(attempt.id)))
+    if (when === 'after its cancel') old.session.submit(finishOf(report({ ...attempt, outcome: 'stopped' })))
+
+    const copy = restoreAll(old)
+    copy.session.submit(new jobs.Cancel(copy.byKey('trip')))
+
+    expect([namesIn(copy, 'waiting'), namesIn(copy, 'delayed')]).toEqual([['hotel'], ['flight']])
+  })
+
+  it('has its history, and its key finds it', () => {
+    const old = openBooking()
+    old.finish('trip', { outcome: 'completed' })
+    const stepsIn = (queue: Queue) => queue.session.submit(new ViewJob(queue.byKey('trip')))?.steps
+
+    expect(stepsIn(restoreAll(old))).toEqual(stepsIn(old))
+    expect(stepsIn(old)).toHaveLength(2)
+    expect(namesIn(restore(old), 'completed')).toHaveLength(1)
+  })
+
+  it('is refused at revision 3 while it has clean-ups', () => {
+    expect(() => restore(openBooking())).toThrow('switched to revision 4')
+  })
 })
 
 it('a cluster at revision 2 refuses a queue with waits before the first command', () => {

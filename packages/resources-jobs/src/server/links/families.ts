@@ -358,8 +358,8 @@ function hashFamily(family: StoredFamily): number {
   return lastWait === undefined ? hash : mixHash(mixHash(hash, hashWait(lastWait)), mixHash(timeouts, toldTimeout))
 }
 
-function hashWait({ position, before, deadline, token, isParentRetried, isStale }: LastWait): number {
-  const flags = 4 * position + 2 * Number(isParentRetried) + Number(isStale)
+function hashWait({ position, before, deadline, token, isClosed, isParentRetried, isStale }: LastWait): number {
+  const flags = 8 * position + 4 * Number(isClosed) + 2 * Number(isParentRetried) + Number(isStale)
   return mixHash(mixHash(flags, mixHash(before.sealed, before.timeout)), mixHash(hashNumber(deadline), hashNumber(token)))
 }
 

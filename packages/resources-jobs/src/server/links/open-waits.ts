@@ -1,11 +1,11 @@
-// A wait for children is *open* until the parent stores a later step or begins another wait. Until then it can be repeated, so a
-// failed child can still be mended. Afterwards the parent has *acted on* the outcomes, and every replay must get the same ones.
+// A wait for children is *open* until the parent stores or fails a later step, or begins another wait. Until then it can be
+// repeated, so a failed child can still be mended. Afterwards the parent has *acted on* the outcomes, and every replay must get
+// the same ones.
 
 import { opaqueBytes } from '@copycat/kit'
 import { Serializer } from '@copycat/serializer'
 import { type Horizon, horizonOf, isWithin, type LastWait } from '../../formats/family-records.ts'
 import type { JobRecord, Step } from '../../formats/job-records.ts'
-import { isUnfollowed } from '../../formats/step-operations.ts'
 import { childEnds } from '../../formats/workflow-records.ts'
 import type { QueueState } from '../queue-state.ts'
 import { allChildren } from './families.ts'
@@ -22,15 +22,23 @@ const serializer = /* @__PURE__ */ new Serializer()
 
 /** The parent's latest wait for children, unless it has acted on it. */
 export function openWaitOf(state: QueueState, parent: JobRecord): LastWait | undefined {
-  const { families, waits } = state
+  const { jobs, families } = state
   const family = families.of(parent.id)
   if (family.isReleased || !state.has('mendedChildren')) return undefined
 
   const wait = family.lastWait ?? unrecordedWaitOf(state, parent, family.sealed)
-  if (wait === undefined || hasStepAfter(state, parent, wait)) return undefined
+  if (wait === undefined || wait.isClosed) return undefined
 
-  const current = waits.get(parent.id)
-  return current !== undefined && current.step !== wait.step && current.token >= wait.token ? undefined : wait
+  // An interrupted attempt may have been in the middle of the next step.
+  const count = jobs.steps.countOf(parent)
+  return count > wait.position + (parent.interruptions > 0 ? 0 : 1) ? undefined : wait
+}
+
+/** Called when a step of a job has failed, or when it begins a wait for a message. */
+export function closeOpenWait(state: QueueState, job: JobRecord): void {
+  const wait = state.families.has(job.id) ? openWaitOf(state, job) : undefined
+  const isOver = wait !== undefined && state.jobs.steps.countOf(job) > wait.position
+  if (isOver) state.families.update(job.id, { lastWait: { ...wait, isClosed: true } })
 }
 
 /** Whether a bulk retry skips this failed job, because its parent, or that of a failed ancestor, has gone on without it. */
@@ -67,16 +75,8 @@ function actedOnBy(state: QueueState, parent: JobRecord): Horizon {
   return wait === undefined || isActing ? horizonOf(state.families.of(parent.id)) : wait.before
 }
 
-/** The errors with which a job has failed don't count, because its retry forgets them. */
-function hasStepAfter({ jobs }: QueueState, parent: JobRecord, { position }: LastWait): boolean {
-  if (jobs.steps.countOf(parent) <= position + 1) return false
-  if (parent.state !== 'failed' || !isUnfollowed(jobs.steps.lastOf(parent)!)) return true
-
-  return !jobs.steps.from(parent, position + 1).every(isUnfollowed)
-}
-
 /** A wait that ended before revision 4 has left nothing but its step, whose value is the counts. Finds it if it is the last. */
-function unrecordedWaitOf({ jobs }: QueueState, parent: JobRecord, sealed: number): LastWait | undefined {
+function unrecordedWaitOf({ jobs, waits }: QueueState, parent: JobRecord, sealed: number): LastWait | undefined {
   const last = sealed === 0 ? undefined : jobs.steps.lastOf(parent)
   if (last === undefined || totalIn(last) !== sealed) return undefined
 
@@ -84,7 +84,7 @@ function unrecordedWaitOf({ jobs }: QueueState, parent: JobRecord, sealed: numbe
   const before = { sealed: Math.max(0, ...earlier.map(totalIn)), timeout: 0 }
   // Until revision 4, a parent didn't learn that a child was retried after the wait.
   const unknown = { since: 0, deadline: 0, token: 0 }
-  return { step: last.name, position: earlier.length, before, ...unknown, isParentRetried: false, isStale: true }
+  return { step: last.name, position: earlier.length, before, ...unknown, isClosed: waits.get(parent.id) !== undefined, isParentRetried: false, isStale: true }
 }
 
 /** How many children a step counts, if it is that of a wait. Otherwise 0. */

@@ -9,6 +9,7 @@ import type { AddedJob } from '../../job-types.ts'
 import type { JobTransitions } from '../life-cycle/job-transitions.ts'
 import { answers, awaitsMissedTimers, endWait, findAnswer, findWaitEnd, isOverdue } from '../life-cycle/wait-ends.ts'
 import type { IgnoredAdd } from '../links/mailboxes.ts'
+import { closeOpenWait } from '../links/open-waits.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** A message without its value. */
@@ -140,6 +141,7 @@ export class Messages {
 
     if (end === undefined) {
       waits.set(job, wait)
+      closeOpenWait(this.state, job)
       return { status: 'pending', body: '' }
     }
 
@@ -148,6 +150,16 @@ export class Messages {
     const note = { kind: 'message', startedAt: wait.since, endedAt, attempts: 1 } as const
     jobs.set(endWait(this.state, job, this.state.has('histories') ? { ...end, step: { ...end.step!, note } } : end))
     return { status: 'done', body: end.step!.value }
+  }
+
+  /** Implements `EndWait`. @throws {QuotaError} if the job would begin a new wait. */
+  endWait(request: MessageRequest, logEntry: DatedPosition): { status: WaitStatus; body: string } {
+    const { jobs, waits, executor } = this.state
+    const job = this.state.activeJob(request)
+    const isNew = job !== undefined && waits.get(job.id) === undefined && jobs.steps.find(job, request.step) === undefined
+    if (isNew && executor.isOverQuota) throw new QuotaError('the queue is over quota, so no job can begin a wait: remove jobs or add memory')
+
+    return this.receive(request, logEntry)
   }
 
   private recipientOf(selector: JobSelector): JobRecord | undefined {

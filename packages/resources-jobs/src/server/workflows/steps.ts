@@ -3,8 +3,11 @@ import { type JobRecord, sizeOfStep, type Step } from '../../formats/job-records
 import { type AttemptCounts, type EndedStep, isUnfollowed, type StepOutcomes } from '../../formats/step-operations.ts'
 import { firstStepLimits, type NotedStep, type StepLimits, stepLimits } from '../../formats/step-records.ts'
 import type { SavedSteps } from '../../formats/worker-operations.ts'
+import { closeOpenWait } from '../links/open-waits.ts'
 import type { QueueState } from '../queue-state.ts'
 import { checkRoomForCleanup, storeCleanup, withdrawCleanup } from './cleanups.ts'
+
+type CountReads = Pick<StepOutcomes, 'seenCount' | 'believesLast'>
 
 /** How the steps of an attempt are stored, and restart their job's count of attempts. */
 export class Steps {
@@ -21,14 +24,14 @@ export class Steps {
    */
   save({ id, token, steps }: SavedSteps): boolean {
     const job = this.state.activeJob({ id, token })
-    if (job !== undefined) this.settle(job, this.store(job, steps, firstStepLimits), true)
+    if (job !== undefined) this.settle(job, this.store(job, steps, firstStepLimits), { seenCount: job.attempts, believesLast: false })
     return job !== undefined
   }
 
   /** Implements `RecordSteps`. @throws {TooLargeError} */
   record(outcomes: StepOutcomes, { timeOfDay }: DatedPosition): AttemptCounts | undefined {
     const { jobs, tallies } = this.state
-    const { id, token, failed, dependsOnCount, culprit, cleanup, withdrawn } = outcomes
+    const { id, token, failed, culprit, cleanup, withdrawn } = outcomes
     const active = this.state.activeJob(outcomes)
     if (active === undefined) return undefined
 
@@ -38,7 +41,7 @@ export class Steps {
     const stored = this.store(active, steps, stepLimits)
     if (cleanup !== undefined && stored[0] !== undefined) storeCleanup(this.state, active, { step: stored[0].name, spec: cleanup })
     if (withdrawn !== undefined && stored[0] !== undefined) withdrawCleanup(this.state, active, withdrawn)
-    if (this.settle(active, stored, dependsOnCount)) this.restartCount(jobs.get(id)!)
+    if (this.settle(active, stored, outcomes)) this.restartCount(jobs.get(id)!)
 
     const job = jobs.get(id)!
     if ((failed.length > 0 || culprit !== undefined) && !tallies.has(id)) {
@@ -46,6 +49,7 @@ export class Steps {
       const hasErrors = jobs.steps.of(job).some(({ next }) => next !== '')
       tallies.change(id, { floor: hasErrors ? job.attempts : 1 })
     }
+    if (failed.length > 0) closeOpenWait(this.state, job)
     if (culprit !== undefined) tallies.change(id, { culprit, culpritToken: token })
 
     const failures = failed.map(({ name, duration }) => tallies.onFailed(job, name, Math.max(0, timeOfDay - duration)))
@@ -93,20 +97,27 @@ export class Steps {
     return isUnfollowed(stored) && !isUnfollowed(step) && this.state.has('stepAttempts')
   }
 
-  /** @returns whether every step that has failed is stored now, and one of them is among these. */
-  private settle(job: JobRecord, stored: readonly Step[], dependsOnCount: boolean): boolean {
+  /**
+   * Keeps the count from falling below what the handler may have acted on.
+   * @returns whether the count must be set anew: because every step that has failed is stored now, or because it is too low.
+   */
+  private settle(job: JobRecord, stored: readonly Step[], { seenCount, believesLast }: CountReads): boolean {
     const { tallies } = this.state
     if (!tallies.has(job.id)) return false
 
     const settled = stored.filter((step) => !isUnfollowed(step))
-    if (dependsOnCount && settled.some(({ next }) => next !== '')) tallies.change(job.id, { floor: tallies.countedOf(job) })
-    return settled.map(({ name }) => tallies.onStored(job.id, name)).includes(true)
+    const { floor, spared } = tallies.of(job.id)
+    const hasActed = believesLast || settled.some(({ next }) => next !== '')
+    const newFloor = hasActed ? Math.max(floor, Math.min(seenCount - spared, job.spec.maxAttempts)) : floor
+    if (newFloor !== floor) tallies.change(job.id, { floor: newFloor })
+
+    return settled.map(({ name }) => tallies.onStored(job.id, name)).includes(true) || (newFloor > floor && newFloor > job.attempts)
   }
 
   private restartCount(job: JobRecord): void {
     const { jobs, tallies } = this.state
     const { earlier, floor } = tallies.of(job.id)
-    const attempts = Math.min(job.attempts, floor)
+    const attempts = Math.min(earlier + job.attempts, floor)
 
     tallies.change(job.id, { earlier: earlier + job.attempts - attempts, spared: 0 })
     jobs.set({ ...job, attempts })
