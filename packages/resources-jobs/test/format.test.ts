@@ -58,6 +58,8 @@ const child = { id: 300, key: 'ké', group: 'g', state: 'duplicate', error: 'é'
 const counts = { total: 300, completed: 1, failed: 2, cancelled: 3, duplicate: 4 }
 const lastWait = {
   step: 'sé',
+  since: 7,
+  isClosed: true,
   position: 1,
   before: { sealed: 2, timeout: 3 },
   deadline: 4,
@@ -146,7 +148,14 @@ const operations = {
   retryFrom: new steps.RetryFrom({ id: 300, step: 'sé' }),
   endWait: new flows.EndWait({ ...stepId, names: ['a', 'é'], timeout: 300 }),
   'restoreDetail, of a workflow': new RestoreDetail({
-    ...{ number: 300, steps: { first: 1, steps: [notedStep] }, restarts: 2, undone: 3, keptMessage: message, isHistoryLost: true },
+    ...{
+      number: 300,
+      steps: { first: 1, steps: [notedStep] },
+      restarts: 2,
+      undone: 3,
+      keptMessage: message,
+      isHistoryLost: true,
+    },
     ...{ storedCleanup: { step: 'sé', spec }, addedCleanup: { id: 300, origin: 4, step: 'sé', hasEnded: true } },
   }),
   'restoreDetail, of attempts': new RestoreDetail({

@@ -550,7 +550,8 @@ describeReplay(
         const steps = random.chance(0.6) ? [{ name, value: 'v', next: random.pick(['', '', name, 'next']) }] : []
         const failed = names.filter(() => random.chance(0.15)).map((other) => ({ name: other, duration: 5 }))
         if (random.chance(0.2)) log.send(queue, new workers.SaveSteps({ id, token, steps }))
-        else log.trySend(queue, recordOf({ id, token }, steps, { failed, seenCount: random.pick([0, 0, 2]), believesLast: false }))
+        else
+          log.trySend(queue, recordOf({ id, token }, steps, { failed, seenCount: random.pick([0, 0, 2]), believesLast: false }))
         if (random.chance(0.3)) continue
 
         const outcome = random.pick(['failed', 'failed', 'failed', 'stopped', 'snoozed', 'completed'] as const)
@@ -581,7 +582,8 @@ describeReplay(url, 'cleanups-and-restarts', types, (log) => {
       const name = random.pick(names)
       const effects = random.pick([{}, { culprit: name }, { cleanup: input().spec }, { withdrawn: random.pick(names) }])
       if (random.chance(0.7)) log.send(queue, recordOf({ id, token }, [{ name, value: 'v', next: '' }], effects))
-      if (random.chance(0.1)) log.trySend(queue, new flows.SendMessage({ job: byId(id), message: { name, body: 'b' }, key: name }))
+      if (random.chance(0.1))
+        log.trySend(queue, new flows.SendMessage({ job: byId(id), message: { name, body: 'b' }, key: name }))
       if (random.chance(0.1)) log.trySend(queue, new flows.EndWait({ id, token, step: 'wait', names, timeout: 0 }))
       if (random.chance(0.08)) log.send(queue, new jobs.Cancel(byId(id)))
 

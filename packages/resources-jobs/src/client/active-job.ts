@@ -56,12 +56,17 @@ export class ActiveJob<T> implements Job<T> {
   readonly step = ((...call: Parameters<AttemptFlow['step']>) => this[controlsKey].openFlow().step(...call)) as Job<T>['step']
   readonly sleep = (name: string, delay: Duration): Promise<void> => this.#wait(name, () => this[controlsKey].sleep(name, delay))
   readonly waitForMessage = ((step: string, names: unknown, options?: MessageWaitOptions) =>
-    this.#wait(step, () => this[controlsKey].openWaits().waitForMessage(step, names, options), options?.timeout === 0)) as Job<T>['waitForMessage']
+    this.#wait(
+      step,
+      () => this[controlsKey].openWaits().waitForMessage(step, names, options),
+      options?.timeout === 0,
+    )) as Job<T>['waitForMessage']
   readonly addChildren = (step: string, jobs: Iterable<ChildJob<unknown>>): Promise<void> =>
     this[controlsKey].openWaits().children.addChildren(step, jobs)
   readonly waitForChildren = ((step: string, options?: ChildWaitOptions) =>
     this.#wait(step, () => this[controlsKey].openWaits().children.waitForChildren(step, options))) as Job<T>['waitForChildren']
-  readonly addCleanup = (step: string, job: CleanupJob<unknown>): Promise<void> => this[controlsKey].openFlow().addCleanup(step, job)
+  readonly addCleanup = (step: string, job: CleanupJob<unknown>): Promise<void> =>
+    this[controlsKey].openFlow().addCleanup(step, job)
   readonly withdrawCleanup = (step: string): Promise<void> => this[controlsKey].openFlow().withdrawCleanup(step)
   readonly restart = ((data: unknown) => this[controlsKey].restart(data)) as Job<T>['restart']
   readonly precondition = (): Precondition => this[controlsKey].precondition()

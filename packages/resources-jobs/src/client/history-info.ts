@@ -15,7 +15,8 @@ export function stepInfosOf(job: JobRecord, steps: readonly NotedStep[], decode:
 
     const value = decode(encoded)
     if (next !== '') return [{ name, value: undefined, error: parseError(String(value)), ...note, outcome: 'failed' }]
-    if (note?.kind === 'sleep') return [{ name, value, ...note, ...endOfSleep(job, Number(value), note.startedAt, steps[number + 1]) }]
+    if (note?.kind === 'sleep')
+      return [{ name, value, ...note, ...endOfSleep(job, Number(value), note.startedAt, steps[number + 1]) }]
 
     const hasTimedOut = note?.kind === 'children' ? 'timeoutNumber' in Object(value) : note?.kind === 'message' && encoded === ''
     return [{ name, value, ...note, outcome: hasTimedOut ? 'timedOut' : 'completed' }]
@@ -42,7 +43,9 @@ export function storyInfoOf(story: Story, decode: Decode): Partial<JobInfo<never
     ...(restarts > 0 && { restarts }),
     ...(failedStep !== '' && { failedStep }),
     ...(isHistoryLost && { isHistoryDropped: true }),
-    ...(messages.length > 0 && { messages: messages.map(({ name, body }) => ({ name, value: decode<JobMessage>(body)?.value })) }),
+    ...(messages.length > 0 && {
+      messages: messages.map(({ name, body }) => ({ name, value: decode<JobMessage>(body)?.value })),
+    }),
     ...(cleanups.length > 0 && { cleanups: cleanups.map(({ step, id }) => ({ step, id: id === 0 ? undefined : id })) }),
     ...(cleanupOf !== 0 && { cleanupOf }),
   }

@@ -62,7 +62,12 @@ export class StepReplay {
   /** The steps that once followed a replayed error, and that the handler has yet to call. Each maps to the failed step. */
   private readonly expected = new Map<string, string>()
 
-  constructor(job: { readonly description: string }, serializer: Serializer, stored: readonly Step[], options: ReplayOptions = {}) {
+  constructor(
+    job: { readonly description: string },
+    serializer: Serializer,
+    stored: readonly Step[],
+    options: ReplayOptions = {},
+  ) {
     const { reached, maxSteps = limits.steps } = options
     this.job = job
     this.serializer = serializer

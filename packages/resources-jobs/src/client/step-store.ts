@@ -128,7 +128,11 @@ export class StepStore {
     }
   }
 
-  private recordOf(steps: readonly Step[], failed: readonly string[], effects?: Optional<StepEffects>): InstanceType<typeof RecordSteps> {
+  private recordOf(
+    steps: readonly Step[],
+    failed: readonly string[],
+    effects?: Optional<StepEffects>,
+  ): InstanceType<typeof RecordSteps> {
     const { id, token, seenCount, believesLast } = this.owner
     const now = this.queue.client.monotonic()
     const tried = (name: string): TriedStep => ({ name, duration: Math.round(now - (this.started.get(name)?.at ?? now)) })

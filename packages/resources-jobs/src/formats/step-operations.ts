@@ -137,10 +137,15 @@ export const restartInput: OpenInput<AttemptId & { data: string }> = openInput(
 )
 
 /** Like a `Finish` that completes the job, but starts it afresh with this data. */
-export const Restart: CommandType<AttemptId & { data: string }, ReportAnswer> = defineCommand('restart', restartInput, answerField, {
-  allowedOverQuota: 'reserve',
-  since: 4,
-})
+export const Restart: CommandType<AttemptId & { data: string }, ReportAnswer> = defineCommand(
+  'restart',
+  restartInput,
+  answerField,
+  {
+    allowedOverQuota: 'reserve',
+    since: 4,
+  },
+)
 
 export const retryFromInput: OpenInput<{ id: number; step: string }> = openInput(
   recordField<{ id: number; step: string }>({ id: countField, step: nameField }),

@@ -46,7 +46,10 @@ export const stepNoteField: FieldCodec<StepNote> = recordField<StepNote>({
 /** A step has no note if a release before 0.14.0 has stored it. */
 export type NotedStep = Step & Optional<{ note: StepNote }>
 
-export const notedStepsField: FieldCodec<readonly NotedStep[]> = listField(openResult(stepField, { note: stepNoteField }), unlimited)
+export const notedStepsField: FieldCodec<readonly NotedStep[]> = listField(
+  openResult(stepField, { note: stepNoteField }),
+  unlimited,
+)
 
 /** What a step adds to the work of a page. Encoding even a tiny one takes as much CPU time as 64 bytes. */
 export function pageBytesOf(step: Step): number {

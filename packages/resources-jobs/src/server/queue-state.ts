@@ -75,7 +75,9 @@ export class QueueState {
   }
   readonly nextNumber = (): number => ++this.counters.lastNumber
   private readonly consumeStep = (): void => void this.executor.consumeStep()
-  readonly jobs: JobTable = new JobTable(new StepTable(this.consumeStep, () => stepLimitsAt(this.executor.revision)), (job) => this.forgetLinks(job))
+  readonly jobs: JobTable = new JobTable(new StepTable(this.consumeStep, () => stepLimitsAt(this.executor.revision)), (job) =>
+    this.forgetLinks(job),
+  )
   readonly keys: JobKeys = new JobKeys()
   readonly groupLimits: GroupLimits = new GroupLimits(() => this.settings, this)
   readonly ready: ReadyQueue = new ReadyQueue(this.groupLimits, this.nextNumber)

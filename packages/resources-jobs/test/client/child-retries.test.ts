@@ -88,7 +88,7 @@ describe('a parent that has failed because of a child', () => {
 
   it.each<[string, Reaction, number]>([
     ['during its backoff', () => Promise.reject(new Error('once more')), 2],
-    ['after a step has failed for good', (job) => job.step('check', () => giveUp(job), { attempts: 1 }), 3],
+    ['after a step has given up', (job) => job.step('check', () => giveUp(job)), 3],
   ])('learns of it %s', async (_, react, count) => {
     const { queue, pass, root } = await openBrokenTree(react)
 
@@ -123,6 +123,7 @@ describe('a parent that has failed because of a child', () => {
 
 describe('a bulk retry skips the failed jobs below a parent that', () => {
   it.each<[string, Reaction]>([
+    ['has failed in the middle of a rollback', (job) => job.step('roll back', () => Promise.reject(new Error('halfway')))],
     ['has completed', () => 'never mind'],
     ['has stored a step', async (job) => [await rollBack(job), await job.sleep('later', 900_000)]],
     ['waits for a message', (job) => job.waitForMessage('verdict', 'verdict')],

@@ -25,7 +25,13 @@ describe('a history', () => {
     for (let seconds = 0; seconds < 20; seconds++) await shop.pass(1_000)
 
     const { state, steps } = await job()
-    const rows = steps.map(({ name, kind, outcome, attempts, startedAt, endedAt }) => [name, kind, outcome, attempts, endedAt! - startedAt! >= 5_000])
+    const rows = steps.map(({ name, kind, outcome, attempts, startedAt, endedAt }) => [
+      name,
+      kind,
+      outcome,
+      attempts,
+      endedAt! - startedAt! >= 5_000,
+    ])
     expect({ state, message: steps[4]!.value }).toEqual({ state: 'completed', message: { name: 'go', value: 'ada' } })
     expect(rows).toEqual([
       ['flaky', 'step', 'completed', 2, true],
@@ -111,7 +117,10 @@ describe('a finished workflow', () => {
     const { queue, id } = await finish(ignore)
 
     const job = await queue.get(id)
-    expect({ ...JSON.parse(JSON.stringify(job)), byKey: await queue.get({ key: 'run' }) }).toMatchObject({ isDataDropped: true, byKey: undefined })
+    expect({ ...JSON.parse(JSON.stringify(job)), byKey: await queue.get({ key: 'run' }) }).toMatchObject({
+      isDataDropped: true,
+      byKey: undefined,
+    })
     await expect(queue.add(job!.data!)).rejects.toThrow('symbol')
   })
 })

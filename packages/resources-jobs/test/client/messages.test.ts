@@ -107,9 +107,9 @@ describe('a message', () => {
     expect(await job()).toMatchObject({ state: 'completed' })
   })
 
-  it('stays unread if the steps have no room for it, and the job fails', async () => {
+  it('stays unread if the steps have no room for it, and the job fails', { tags: 'heavy' }, async () => {
     const { queue, id, job } = await startWorkflow(async (job) => {
-      await job.step('large', () => 'x'.repeat(1_000_000))
+      for (let part = 0; part < 32; part++) await job.step(`part ${part}`, () => 'x'.repeat(1_048_000))
       return waitToGo(job)
     })
     await job()
@@ -317,7 +317,8 @@ describe('a wait for a message', () => {
     ['asks again after an unknown outcome', new IndeterminateError('the leader has changed'), 0],
     ['uses an attempt if the queue has no room', new QuotaError('the disks are full'), 1],
   ])('%s', async (_, error, attemptsMade) => {
-    const refusals = [error]
+    // A refused wait is sent again, in case it has only to end.
+    const refusals = [error, error]
     const { shop, client, job } = await startWorkflow((job) => {
       for (const refusal of refusals.splice(0)) client.failNext(refusal)
       return waitToGo(job)
@@ -326,6 +327,19 @@ describe('a wait for a message', () => {
     await shop.pass(5_000)
 
     expect(await job()).toMatchObject({ waitsFor: { kind: 'message' }, attemptsMade })
+  })
+
+  it('ends although the queue has no room left', async () => {
+    const { shop, client, job } = await startWorkflow((job) => {
+      if (shop.cluster.isOverQuota) client.failNext(new QuotaError('the reserve is used up'))
+      return job.waitForMessage('go', 'go', { timeout: 5_000 })
+    })
+    await job()
+    shop.cluster.isOverQuota = true
+
+    await shop.pass(5_000)
+
+    expect(await job()).toMatchObject({ state: 'completed', attemptsMade: 1 })
   })
 
   it('fails the job if it overlaps another wait', async () => {

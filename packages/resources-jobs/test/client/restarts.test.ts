@@ -45,13 +45,19 @@ describe('a restart', () => {
     const log: string[] = []
     const child = (job: Job<string>) => (log.push(job.data) > 0 && job.data === 'first' ? job.restart('first again') : job.data)
     const parent = async ({ addChildren, waitForChildren }: Job<string>) => {
-      await addChildren('add', ['first', 'second'].map((data) => ({ data, group: 'g' })))
+      await addChildren(
+        'add',
+        ['first', 'second'].map((data) => ({ data, group: 'g' })),
+      )
       return Array.fromAsync(await waitForChildren('end'), ({ result }) => result)
     }
     const { queue, job } = await startWorkflow(parent, {}, child)
     await queue.configure({ orderedGroups: true })
 
-    expect({ result: (await job()).result, log }).toEqual({ result: ['first again', 'second'], log: ['first', 'first again', 'second'] })
+    expect({ result: (await job()).result, log }).toEqual({
+      result: ['first again', 'second'],
+      log: ['first', 'first again', 'second'],
+    })
   })
 
   it('leaves unfinished children to themselves, and the next run has only its own', async () => {
@@ -162,7 +168,8 @@ describe('a long workflow', { tags: 'heavy' }, () => {
     let token = 0
     const { queue, id, job } = await startWorkflow(async (job) => {
       token = job.token
-      for (let turn = 0; ; turn++) await job.step(`turn ${turn}`, () => (turn === 3 ? end.promise : 'x'.repeat(1_000_000)))
+      for (let turn = 0; ; turn++)
+        await job.step<unknown>(`turn ${turn}`, () => (turn === 3 ? end.promise : 'x'.repeat(1_000_000)))
     })
     await job()
     const old = new QueueConnection(queue)
@@ -173,7 +180,10 @@ describe('a long workflow', { tags: 'heavy' }, () => {
     await settled()
 
     const { steps, error } = await job()
-    expect({ length: steps.length, message: error?.message }).toEqual({ length: 34, message: expect.stringContaining('33554432 bytes') })
+    expect({ length: steps.length, message: error?.message }).toEqual({
+      length: 34,
+      message: expect.stringContaining('33554432 bytes'),
+    })
   })
 })
 

@@ -137,7 +137,10 @@ describe("a job's count of attempts", () => {
   })
 
   it('can be read from a copy or a proxy of the job', async () => {
-    const { result } = await endOf((job) => [{ ...job }, new Proxy(job, {})].map(({ attempt, maxAttempts }) => [attempt, maxAttempts]), { attempts: 3 })
+    const { result } = await endOf(
+      (job) => [{ ...job }, new Proxy(job, {})].map(({ attempt, maxAttempts }) => [attempt, maxAttempts]),
+      { attempts: 3 },
+    )
 
     expect(result).toEqual(Array.from({ length: 2 }, () => [1, 3]))
   })

@@ -275,7 +275,7 @@ describe('a worker whose session ends', () => {
 
     client.failNext(expired(outcome))
     await runs[0]!.job.step('charge', () => 7)
-    expect((await queue.get(id))!.steps).toEqual([{ name: 'charge', value: 7 }])
+    expect((await queue.get(id))!.steps).toMatchObject([{ name: 'charge', value: 7 }])
 
     client.failNext(expired(outcome))
     await runs[0]!.succeed('done')

@@ -22,7 +22,11 @@ const change = fc.record({
 })
 
 const tables = fc.array(change, { size: 'medium' }).map((changes) => {
-  const table = new JobTable(new StepTable(() => undefined, () => stepLimits),
+  const table = new JobTable(
+    new StepTable(
+      () => undefined,
+      () => stepLimits,
+    ),
     () => {},
   )
   for (const [step, { kind, id, ...fields }] of changes.entries()) {
@@ -73,7 +77,11 @@ describe('the table of jobs', () => {
   })
 
   it('indexes a group with one job in little more memory than its name takes', () => {
-    const { groups } = new JobTable(new StepTable(() => undefined, () => stepLimits),
+    const { groups } = new JobTable(
+      new StepTable(
+        () => undefined,
+        () => stepLimits,
+      ),
       () => {},
     )
     const add = (id: number) => groups.add(jobOf(`g${id}`, { id, position: id, state: 'waiting', since: 0 }))

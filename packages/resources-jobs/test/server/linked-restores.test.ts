@@ -109,7 +109,15 @@ describe('a restored queue', () => {
 
 it('a restored job keeps the failures of its steps', () => {
   const fail = ({ session, attempt }: Queue) =>
-    session.submit(new RecordSteps({ ...attempt('job'), steps: [], failed: [{ name: 'charge', duration: 0 }], seenCount: 0, believesLast: false }))
+    session.submit(
+      new RecordSteps({
+        ...attempt('job'),
+        steps: [],
+        failed: [{ name: 'charge', duration: 0 }],
+        seenCount: 0,
+        believesLast: false,
+      }),
+    )
   const old = openQueue()
   old.session.submit(startWorker(1))
   old.session.submit(new jobs.Add([input({ key: 'job' })]))
@@ -147,17 +155,20 @@ describe('a restored workflow', () => {
   const namesIn = ({ session }: Queue, state: JobState) =>
     session.submit(new retired.ListJobs(page(state))).jobs.map(({ job }) => job.spec.name)
 
-  it.each(['before its cancel', 'during its cancel', 'after its cancel'])('adds each clean-up once if the backup was %s', (when) => {
-    const old = openBooking()
-    const attempt = old.attempt('trip')
-    if (when !== 'before its cancel') old.session.submit(new jobs.Cancel(byId(attempt.id)))
-    if (when === 'after its cancel') old.session.submit(finishOf(report({ ...attempt, outcome: 'stopped' })))
+  it.each(['before its cancel', 'during its cancel', 'after its cancel'])(
+    'adds each clean-up once if the backup was %s',
+    (when) => {
+      const old = openBooking()
+      const attempt = old.attempt('trip')
+      if (when !== 'before its cancel') old.session.submit(new jobs.Cancel(byId(attempt.id)))
+      if (when === 'after its cancel') old.session.submit(finishOf(report({ ...attempt, outcome: 'stopped' })))
 
-    const copy = restoreAll(old)
-    copy.session.submit(new jobs.Cancel(copy.byKey('trip')))
+      const copy = restoreAll(old)
+      copy.session.submit(new jobs.Cancel(copy.byKey('trip')))
 
-    expect([namesIn(copy, 'waiting'), namesIn(copy, 'delayed')]).toEqual([['hotel'], ['flight']])
-  })
+      expect([namesIn(copy, 'waiting'), namesIn(copy, 'delayed')]).toEqual([['hotel'], ['flight']])
+    },
+  )
 
   it('has its history, and its key finds it', () => {
     const old = openBooking()

@@ -56,7 +56,7 @@ it('a queue that is over quota keeps steps, but no stacks or results, and no com
   for (const n of [1, 2]) await runs[n]!.succeed('result')
 
   const [failed, dropped, kept] = await Promise.all(added.map(({ id }) => queue.get(id)))
-  expect(failed!.steps).toEqual([{ name: 'charge', value: 7 }])
+  expect(failed!.steps).toMatchObject([{ name: 'charge', value: 7 }])
   expect(failed!.error).toEqual({ name: 'RangeError', message: '' })
   expect(dropped).toBeUndefined()
   expect(await awaited).toBe('result')

@@ -84,7 +84,12 @@ function hasLongWorkflows({ jobs }: QueueState): boolean {
   return mayRun.flatMap((name) => jobs.inState(name)).some((job) => !jobs.steps.fits(job, noSteps, firstStepLimits))
 }
 
-function* restorationsOf(state: QueueState, links: LinkBackup, time: number, revision: number): Generator<Command<unknown>, void, undefined> {
+function* restorationsOf(
+  state: QueueState,
+  links: LinkBackup,
+  time: number,
+  revision: number,
+): Generator<Command<unknown>, void, undefined> {
   const { jobs, keys } = state
   const remaining = (until: number): number => Math.min(Math.max(0, Math.ceil(until - time)), limits.duration)
   const restoration = (job: JobRecord): Command<unknown> => {

@@ -97,7 +97,8 @@ export class StepTable {
     const index = this.indexes.get(job.id) ?? { numbers: new Map<string, number>(), length: 0 }
     if (count >= minIndexedSteps) this.indexes.set(job.id, index)
 
-    for (; index.length < count; index.length++) index.numbers.getOrInsert(this.rows.get(job.id, index.length)!.name, index.length)
+    for (; index.length < count; index.length++)
+      index.numbers.getOrInsert(this.rows.get(job.id, index.length)!.name, index.length)
     return index.numbers.get(name)
   }
 

@@ -2,7 +2,15 @@ import type { DatedPosition } from '@copycat/state-machine'
 import { byBothClocks } from '../../formats/clock-skew.ts'
 import { smallResultBytes } from '../../formats/family-records.ts'
 import { limits } from '../../formats/fields.ts'
-import { hasEnded, isPostponed, type JobInput, type JobRecord, type JobSpec, sizeOfStep, wakeUpStep } from '../../formats/job-records.ts'
+import {
+  hasEnded,
+  isPostponed,
+  type JobInput,
+  type JobRecord,
+  type JobSpec,
+  sizeOfStep,
+  wakeUpStep,
+} from '../../formats/job-records.ts'
 import type { JobSelector } from '../../formats/operations.ts'
 import type { RestoredJob } from '../../formats/restore-operations.ts'
 import { droppedDataMark } from '../../formats/step-records.ts'
@@ -90,7 +98,12 @@ export class JobTransitions {
     const id = reservedId ?? this.nextId(logEntry)
     // From revision 4, the steps come before their job.
     const earlierBytes = jobs.steps.from({ id }, 0).reduce((sum, step) => sum + sizeOfStep(step), 0)
-    const job: JobRecord = { ...stored.job, id, worker: 0, stepBytes: jobs.steps.append({ id, stepBytes: earlierBytes }, stored.steps) }
+    const job: JobRecord = {
+      ...stored.job,
+      id,
+      worker: 0,
+      stepBytes: jobs.steps.append({ id, stepBytes: earlierBytes }, stored.steps),
+    }
     for (const failure of stored.failures) jobs.failures.add(id, failure)
 
     if (hasEnded(job)) {

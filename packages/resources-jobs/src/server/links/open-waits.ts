@@ -84,7 +84,15 @@ function unrecordedWaitOf({ jobs, waits }: QueueState, parent: JobRecord, sealed
   const before = { sealed: Math.max(0, ...earlier.map(totalIn)), timeout: 0 }
   // Until revision 4, a parent didn't learn that a child was retried after the wait.
   const unknown = { since: 0, deadline: 0, token: 0 }
-  return { step: last.name, position: earlier.length, before, ...unknown, isClosed: waits.get(parent.id) !== undefined, isParentRetried: false, isStale: true }
+  return {
+    step: last.name,
+    position: earlier.length,
+    before,
+    ...unknown,
+    isClosed: waits.get(parent.id) !== undefined,
+    isParentRetried: false,
+    isStale: true,
+  }
 }
 
 /** How many children a step counts, if it is that of a wait. Otherwise 0. */

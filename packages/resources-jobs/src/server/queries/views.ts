@@ -15,7 +15,9 @@ export function registerViews(state: QueueState, schedules: Schedules): void {
     )
   }
 
-  register(ViewJob, (selector) => selectJob(state, selector.id === 0 ? { ...selector, id: state.holderOf(selector.key) } : selector))
+  register(ViewJob, (selector) =>
+    selectJob(state, selector.id === 0 ? { ...selector, id: state.holderOf(selector.key) } : selector),
+  )
   register(ViewJobs, (request, timeOfDay) => ({
     ...findJobs(state, request),
     timeOfDay,

@@ -132,7 +132,10 @@ export class Children {
     const { jobs, families } = this.state
     const open = openWaitOf(this.state, parent)
     const before = horizonOf(families.of(parent.id))
-    const begun = open?.step === step ? open : { step, since: timeOfDay, before, deadline: 0, isClosed: false, isParentRetried: false, isStale: false }
+    const begun =
+      open?.step === step
+        ? open
+        : { step, since: timeOfDay, before, deadline: 0, isClosed: false, isParentRetried: false, isStale: false }
 
     const fromNow = timeout === undefined ? 0 : Math.max(1, timeOfDay + timeout)
     const deadline = begun.deadline === 0 || timeout === undefined ? fromNow : begun.deadline

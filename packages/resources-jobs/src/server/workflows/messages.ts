@@ -157,7 +157,8 @@ export class Messages {
     const { jobs, waits, executor } = this.state
     const job = this.state.activeJob(request)
     const isNew = job !== undefined && waits.get(job.id) === undefined && jobs.steps.find(job, request.step) === undefined
-    if (isNew && executor.isOverQuota) throw new QuotaError('the queue is over quota, so no job can begin a wait: remove jobs or add memory')
+    if (isNew && executor.isOverQuota)
+      throw new QuotaError('the queue is over quota, so no job can begin a wait: remove jobs or add memory')
 
     return this.receive(request, logEntry)
   }

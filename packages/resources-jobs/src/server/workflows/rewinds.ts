@@ -25,7 +25,9 @@ export function withoutFailedSteps({ jobs, tallies }: QueueState, job: JobRecord
 export function rewoundTo(state: QueueState, job: JobRecord, step: string): JobRecord {
   const { jobs, cleanups, tallies, waits } = state
   const refuse = (reason: string): never => {
-    throw new ApplicationError(`${describeJob(job)} can't be retried from '${step}', because ${reason}`, { outcome: 'not-applied' })
+    throw new ApplicationError(`${describeJob(job)} can't be retried from '${step}', because ${reason}`, {
+      outcome: 'not-applied',
+    })
   }
 
   const stored = jobs.steps.numberOf(job, step)

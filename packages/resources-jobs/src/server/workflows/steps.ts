@@ -24,7 +24,8 @@ export class Steps {
    */
   save({ id, token, steps }: SavedSteps): boolean {
     const job = this.state.activeJob({ id, token })
-    if (job !== undefined) this.settle(job, this.store(job, steps, firstStepLimits), { seenCount: job.attempts, believesLast: false })
+    if (job !== undefined)
+      this.settle(job, this.store(job, steps, firstStepLimits), { seenCount: job.attempts, believesLast: false })
     return job !== undefined
   }
 
@@ -39,7 +40,8 @@ export class Steps {
     if (cleanup !== undefined && steps[0] !== undefined) checkRoomForCleanup(this.state, active, steps[0].name)
 
     const stored = this.store(active, steps, stepLimits)
-    if (cleanup !== undefined && stored[0] !== undefined) storeCleanup(this.state, active, { step: stored[0].name, spec: cleanup })
+    if (cleanup !== undefined && stored[0] !== undefined)
+      storeCleanup(this.state, active, { step: stored[0].name, spec: cleanup })
     if (withdrawn !== undefined && stored[0] !== undefined) withdrawCleanup(this.state, active, withdrawn)
     if (this.settle(active, stored, outcomes)) this.restartCount(jobs.get(id)!)
 
@@ -111,7 +113,9 @@ export class Steps {
     const newFloor = hasActed ? Math.max(floor, Math.min(seenCount - spared, job.spec.maxAttempts)) : floor
     if (newFloor !== floor) tallies.change(job.id, { floor: newFloor })
 
-    return settled.map(({ name }) => tallies.onStored(job.id, name)).includes(true) || (newFloor > floor && newFloor > job.attempts)
+    return (
+      settled.map(({ name }) => tallies.onStored(job.id, name)).includes(true) || (newFloor > floor && newFloor > job.attempts)
+    )
   }
 
   private restartCount(job: JobRecord): void {
