@@ -20,8 +20,6 @@ export interface JobControls extends Pick<
   openWaits(): AttemptWaits
 }
 
-const controlsKey: unique symbol = Symbol('controls')
-
 // These belong to the job itself, so that spreading it or turning it into JSON keeps them.
 const countAccessor = /* @__PURE__ */ accessorOf((controls) => controls.readCount())
 const limitAccessor = /* @__PURE__ */ accessorOf((controls) => controls.readLimit())
@@ -31,7 +29,7 @@ function accessorOf(read: (controls: JobControls) => number): PropertyDescriptor
     enumerable: true,
     configurable: true,
     get(this: ActiveJob<unknown>): number {
-      return read(this[controlsKey])
+      return read(this['~controls'])
     },
   }
 }
@@ -51,30 +49,30 @@ export class ActiveJob<T> implements Job<T> {
   readonly token: number
   /** Set once the job's data is decoded. If decoding fails, it stays undefined, and `onFailed` still gets the job. */
   data = undefined as T
-  readonly updateProgress = (value: unknown): void => this[controlsKey].updateProgress(value)
-  readonly snooze = (delay: Duration): never => this[controlsKey].snooze(delay)
-  readonly step = ((...call: Parameters<AttemptFlow['step']>) => this[controlsKey].openFlow().step(...call)) as Job<T>['step']
-  readonly sleep = (name: string, delay: Duration): Promise<void> => this.#wait(name, () => this[controlsKey].sleep(name, delay))
+  readonly updateProgress = (value: unknown): void => this['~controls'].updateProgress(value)
+  readonly snooze = (delay: Duration): never => this['~controls'].snooze(delay)
+  readonly step = ((...call: Parameters<AttemptFlow['step']>) => this['~controls'].openFlow().step(...call)) as Job<T>['step']
+  readonly sleep = (name: string, delay: Duration): Promise<void> => this.#wait(name, () => this['~controls'].sleep(name, delay))
   readonly waitForMessage = ((step: string, names: unknown, options?: MessageWaitOptions) =>
     this.#wait(
       step,
-      () => this[controlsKey].openWaits().waitForMessage(step, names, options),
+      () => this['~controls'].openWaits().waitForMessage(step, names, options),
       options?.timeout === 0,
     )) as Job<T>['waitForMessage']
   readonly addChildren = (step: string, jobs: Iterable<ChildJob<unknown>>): Promise<void> =>
-    this[controlsKey].openWaits().children.addChildren(step, jobs)
+    this['~controls'].openWaits().children.addChildren(step, jobs)
   readonly waitForChildren = ((step: string, options?: ChildWaitOptions) =>
-    this.#wait(step, () => this[controlsKey].openWaits().children.waitForChildren(step, options))) as Job<T>['waitForChildren']
+    this.#wait(step, () => this['~controls'].openWaits().children.waitForChildren(step, options))) as Job<T>['waitForChildren']
   readonly addCleanup = (step: string, job: CleanupJob<unknown>): Promise<void> =>
-    this[controlsKey].openFlow().addCleanup(step, job)
-  readonly withdrawCleanup = (step: string): Promise<void> => this[controlsKey].openFlow().withdrawCleanup(step)
-  readonly restart = ((data: unknown) => this[controlsKey].restart(data)) as Job<T>['restart']
-  readonly precondition = (): Precondition => this[controlsKey].precondition()
+    this['~controls'].openFlow().addCleanup(step, job)
+  readonly withdrawCleanup = (step: string): Promise<void> => this['~controls'].openFlow().withdrawCleanup(step)
+  readonly restart = ((data: unknown) => this['~controls'].restart(data)) as Job<T>['restart']
+  readonly precondition = (): Precondition => this['~controls'].precondition()
   /** It isn't enumerable, so logs don't show it. A `#private` field would fail for a proxy of the job. */
-  declare readonly [controlsKey]: JobControls
+  declare readonly '~controls': JobControls
 
   constructor(controls: JobControls, { addedAt, spec }: Assignment) {
-    Object.defineProperty(this, controlsKey, { value: controls })
+    Object.defineProperty(this, '~controls', { value: controls })
     this.id = controls.id
     this.name = optionalText(spec.name)
     this.key = optionalText(spec.key)
@@ -89,18 +87,18 @@ export class ActiveJob<T> implements Job<T> {
   }
 
   get signal(): AbortSignal {
-    return this[controlsKey].signal
+    return this['~controls'].signal
   }
 
   get isReplaying(): boolean {
-    return this[controlsKey].askIfReplaying()
+    return this['~controls'].askIfReplaying()
   }
 
   get suspended(): Promise<never> {
-    return this[controlsKey].suspended
+    return this['~controls'].suspended
   }
 
   #wait<V>(name: string, start: () => Promise<V>, onlyLooks: boolean = false): Promise<V> {
-    return this[controlsKey].openFlow().wait(name, start, onlyLooks)
+    return this['~controls'].openFlow().wait(name, start, onlyLooks)
   }
 }
