@@ -21,6 +21,7 @@ import * as retired from '../src/formats/retired/operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { firstSettings } from '../src/formats/settings.ts'
 import * as steps from '../src/formats/step-operations.ts'
+import { TrimHistories } from '../src/formats/trim-operations.ts'
 import * as views from '../src/formats/views.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import * as flows from '../src/formats/workflow-operations.ts'
@@ -86,6 +87,7 @@ const operations = {
   configure: new retired.Configure({ isPaused: true, globalConcurrency: 5, groupRateLimit: rateLimit, completedCount: 0 }),
   awaitEnd: new jobs.AwaitEnd({ request: 1, id: 300 }),
   withdraw: new jobs.Withdraw(1),
+  trimHistories: new TrimHistories({ maxBytes: 300 }),
   wake: new jobs.Wake(),
   wakeAtDate: new jobs.WakeAtDate(),
   get: new retired.GetJob(byId(300)),

@@ -23,6 +23,7 @@ import * as retired from '../src/formats/retired/operations.ts'
 import * as selections from '../src/formats/selection-operations.ts'
 import { firstSettingsChangeField, noRateLimit } from '../src/formats/settings.ts'
 import { RecordSteps, Restart, RetryFrom, type StepOutcomes } from '../src/formats/step-operations.ts'
+import { TrimHistories } from '../src/formats/trim-operations.ts'
 import * as workers from '../src/formats/worker-operations.ts'
 import * as flows from '../src/formats/workflow-operations.ts'
 import { DistributedJobQueue, type JobState } from '../src/index.ts'
@@ -728,6 +729,20 @@ describeReplay(url, 'tenants', types, (log) => {
   log.send(queue, new selections.CancelJobs(selectors('waiting')))
   log.send(queue, new selections.RemoveJobs(selectors('cancelled')))
   log.advance(2_000)
+})
+
+describeReplay(url, 'trimmed-histories', types, (log) => {
+  const queue = log.create(DistributedJobQueue)
+  const steps = range(50).map((number) => ({ name: `s${number}`, value: 'v', next: '' }))
+  for (let count = 0; count < 200; count++) {
+    log.send(queue, new jobs.Add([input({}, { steps })]))
+    log.send(queue, new jobs.Cancel(byId(listJobs(log, queue, 'waiting')[0]!.id)))
+  }
+
+  for (const maxBytes of [3_000_000, 100_000]) {
+    log.send(queue, new TrimHistories({ maxBytes }))
+    log.advance(10)
+  }
 })
 
 describeReplay(url, 'result-limits', types, (log) => {
