@@ -108,7 +108,7 @@ export class StepReplay {
     if (name === this.reached.name) this.progress.onReached(this.reached.position)
 
     if (this.count >= this.maxSteps) {
-      const problem = `was not run, because a job can have at most ${this.maxSteps} steps. Restart it now and then, or add children`
+      const problem = `was not run, because a job can have at most ${this.maxSteps} steps. Restart it, or add children`
       return { kind: 'refuse', error: this.fail(name, problem) }
     }
     this.count += 1

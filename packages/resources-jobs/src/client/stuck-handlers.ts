@@ -71,9 +71,9 @@ export class StuckHandlers {
 
     this.close()
     this.log.warn(
-      `${attempt.description} has reached no step for ${minutes} min. If it waits for a pool or a limiter, an earlier handler may `
-        + 'still hold its place, because a sleep or wait runs no finally block. Take such things inside a step, or race the '
-        + 'handler with job.suspended',
+      `${attempt.description} has reached no step for ${minutes} min. If it waits for a pool or a limiter, an earlier handler `
+        + 'may still hold its place, because a sleep or wait runs no finally block. Take such things inside a step, or release '
+        + 'them when job.suspended resolves',
     )
   }
 }

@@ -6,7 +6,6 @@ import { ReserveIds, RestoreDetail, RestoreLink, RestoreLinkedJob } from '../../
 import * as retired from '../../src/formats/retired/operations.ts'
 import { RecordSteps } from '../../src/formats/step-operations.ts'
 import { ViewJobs } from '../../src/formats/views.ts'
-import { ViewJob } from '../../src/formats/views.ts'
 import { finishOf } from '../../src/formats/worker-operations.ts'
 import * as flows from '../../src/formats/workflow-operations.ts'
 import type { JobState } from '../../src/index.ts'

@@ -62,7 +62,8 @@ export class Steps {
     const { families, tallies } = this.state
     const failed = tallies.failedStep(job.id, name)
     const wait = kind === 'children' ? families.of(job.id).lastWait : undefined
-    const startedAt = (wait?.step === name ? wait.since : failed?.since) || Math.max(0, timeOfDay - duration)
+    const since = (wait?.step === name ? wait.since : failed?.since) ?? 0
+    const startedAt = since === 0 ? Math.max(0, timeOfDay - duration) : since
 
     // The last failure of a step with attempts of its own is counted before it is stored.
     const attempts = (failed?.failures ?? 0) + Number(failed?.token !== job.token)
