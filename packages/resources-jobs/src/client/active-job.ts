@@ -12,8 +12,7 @@ export interface JobControls extends Pick<
   Job<unknown>,
   'id' | 'token' | 'signal' | 'updateProgress' | 'suspended' | 'snooze' | 'sleep' | 'precondition'
 > {
-  readCount(): number
-  readLimit(): number
+  readCount(name: 'attempt' | 'maxAttempts'): number
   askIfReplaying(): boolean
   restart(data: unknown): void
   openFlow(): AttemptFlow
@@ -21,15 +20,15 @@ export interface JobControls extends Pick<
 }
 
 // These belong to the job itself, so that spreading it or turning it into JSON keeps them.
-const countAccessor = /* @__PURE__ */ accessorOf((controls) => controls.readCount())
-const limitAccessor = /* @__PURE__ */ accessorOf((controls) => controls.readLimit())
+const countAccessor = /* @__PURE__ */ accessorOf('attempt')
+const limitAccessor = /* @__PURE__ */ accessorOf('maxAttempts')
 
-function accessorOf(read: (controls: JobControls) => number): PropertyDescriptor {
+function accessorOf(name: 'attempt' | 'maxAttempts'): PropertyDescriptor {
   return {
     enumerable: true,
     configurable: true,
     get(this: ActiveJob<unknown>): number {
-      return read(this['~controls'])
+      return this['~controls'].readCount(name)
     },
   }
 }

@@ -8,12 +8,12 @@ import type { ChildJob, JobError, NewJob } from '../job-types.ts'
 import { hasQueueRule } from '../revisions.ts'
 import type { ChildrenSoFar, ChildWaitOptions, FinishedChild, UnfinishedChild } from '../workflow-types.ts'
 import type { AttemptSteps } from './attempt-steps.ts'
-import type { AttemptWaits, WaitOwner } from './attempt-waits.ts'
 import { batchNameOf, type BatchProgress, ChildBatches } from './child-batches.ts'
 import { checkName, checkNewJob, inputOf } from './job-options.ts'
 import { decodeValue, encodeValue, optionalText } from './job-values.ts'
 import { waitTimeoutOf } from './messages.ts'
 import type { QueueConnection } from './queue-connection.ts'
+import { checkDone, lossOf, type WaitOwner } from './step-owner.ts'
 import type { Tracing } from './tracing.ts'
 
 /** The value of a wait's step. Only one that has timed out has a `timeoutNumber`. */
@@ -27,16 +27,14 @@ const noChildren: ChildCounts = { total: 0, completed: 0, failed: 0, cancelled: 
 export class AttemptChildren {
   private readonly owner: WaitOwner
   private readonly steps: AttemptSteps
-  private readonly waits: AttemptWaits
   private readonly queue: QueueConnection
   private readonly tracing: Tracing
   /** The children that this attempt's earlier waits have covered, except those that timed out. */
   private covered = noChildren
 
-  constructor(owner: WaitOwner, steps: AttemptSteps, waits: AttemptWaits, queue: QueueConnection, tracing: Tracing) {
+  constructor(owner: WaitOwner, steps: AttemptSteps, queue: QueueConnection, tracing: Tracing) {
     this.owner = owner
     this.steps = steps
-    this.waits = waits
     this.queue = queue
     this.tracing = tracing
   }
@@ -89,7 +87,7 @@ export class AttemptChildren {
         ? { ...(await steps.submit(step, new AwaitChildren(request))), timeoutNumber: 0 }
         : await steps.submit(step, new AwaitChildrenUntil({ ...request, timeout: owner.byBothClocks(timeout) }))
 
-    this.waits.checkDone(status)
+    checkDone(owner, status)
     return timeoutNumber === 0 ? counts : { ...counts, timeoutNumber }
   }
 
@@ -134,7 +132,7 @@ export class AttemptChildren {
         step,
         canInherit ? new AddInheritingChildren({ ...batch, inherits }) : new AddChildren(batch),
       )
-      if (!isAdded) throw this.waits.lost()
+      if (!isAdded) throw lossOf(owner)
     } catch (error) {
       traced?.end({ error })
       throw error
@@ -154,7 +152,7 @@ export class AttemptChildren {
       await this.steps.whenAnswered(answer)
 
       const page = await answer
-      if (page.length === 0) throw this.waits.lost()
+      if (page.length === 0) throw lossOf(owner)
 
       for (const child of page) yield this.publicChildOf(child, next++ - from)
     }

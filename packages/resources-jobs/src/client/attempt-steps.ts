@@ -3,9 +3,7 @@ import { trackLocks } from '@copycat/kit'
 import { type Command, type ResultOf, UnknownOperationError } from '@copycat/protocol'
 import { checkCallback, CopycatError } from '@copycat/utils'
 import { limits } from '../formats/fields.ts'
-import type { AttemptCounts } from '../formats/step-operations.ts'
 import { stepLimitsAt } from '../formats/step-records.ts'
-import type { AttemptId } from '../formats/worker-operations.ts'
 import { hasQueueRule, type QueueRule, revisionOf } from '../revisions.ts'
 import type { StepKind } from '../workflow-types.ts'
 import type { WorkerAssignment } from './assignments.ts'
@@ -14,6 +12,7 @@ import { decodeValue, encodeValue } from './job-values.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import { ReplayOrder } from './replay-order.ts'
 import { decodeStepError } from './step-errors.ts'
+import type { StepOwner } from './step-owner.ts'
 import type { StepPolicy } from './step-policy.ts'
 import { StepReplay, type StoredOutcome } from './step-replay.ts'
 import type { StepScopes } from './step-scopes.ts'
@@ -22,25 +21,6 @@ import { StepTries } from './step-tries.ts'
 import { messageOf } from './thrown-value.ts'
 import { StillWaiting } from './unsettled.ts'
 import type { WorkerLog } from './worker-log.ts'
-
-/** What the steps use of their attempt. */
-export interface StepOwner extends AttemptId {
-  readonly description: string
-  readonly interruption: Error | undefined
-  readonly isReleased: boolean
-  readonly isPaused: boolean
-  readonly isOver: boolean
-  /** The highest `job.attempt` that the handler has read outside of its steps, or 0. */
-  readonly seenCount: number
-  /** Whether it has read that and `job.maxAttempts`, and they were equal. */
-  readonly believesLast: boolean
-  /** Called when the cluster answers that the attempt is no longer active. */
-  onLost(): void
-  /** Called when a step is stored, which may have restarted the count of attempts. */
-  onCounted(counts: AttemptCounts): void
-  /** Throws if the attempt is interrupted, paused or over, so that no step may start. */
-  checkRunning(): void
-}
 
 /** A step that the handler has called. */
 export type StepCall<V> =

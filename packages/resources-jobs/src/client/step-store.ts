@@ -8,9 +8,9 @@ import { type AttemptCounts, RecordSteps, type StepEffects, type TriedStep } fro
 import { SaveSteps } from '../formats/worker-operations.ts'
 import { hasQueueRule } from '../revisions.ts'
 import type { StepKind } from '../workflow-types.ts'
-import type { StepOwner } from './attempt-steps.ts'
 import { isText } from './job-options.ts'
 import type { QueueConnection } from './queue-connection.ts'
+import type { StepOwner } from './step-owner.ts'
 import type { StepReplay } from './step-replay.ts'
 import { messageOf } from './thrown-value.ts'
 import type { WorkerLog } from './worker-log.ts'
@@ -86,7 +86,7 @@ export class StepStore {
     if (!this.countsFailures) return (await this.send(name, new SaveSteps({ id, token, steps }))) === true
 
     const counts = await this.send(name, this.recordOf(steps, [], effects))
-    if (counts !== undefined) this.owner.onCounted(counts)
+    if (counts !== undefined) this.owner.count.update(counts)
     return counts !== undefined
   }
 
@@ -133,7 +133,8 @@ export class StepStore {
     failed: readonly string[],
     effects?: Optional<StepEffects>,
   ): InstanceType<typeof RecordSteps> {
-    const { id, token, seenCount, believesLast } = this.owner
+    const { id, token, count } = this.owner
+    const { seenCount, believesLast } = count
     const now = this.queue.client.monotonic()
     const tried = (name: string): TriedStep => ({ name, duration: Math.round(now - (this.started.get(name)?.at ?? now)) })
     const ended = steps.map((step) => ({ ...step, ...tried(step.name), kind: this.started.get(step.name)?.kind ?? 'step' }))

@@ -14,12 +14,10 @@ import { AttemptTallies } from './jobs/attempt-tallies.ts'
 import { JobKeys } from './jobs/job-keys.ts'
 import { StepTable } from './jobs/step-table.ts'
 import { CleanupTable } from './links/cleanup-table.ts'
-import { Histories } from './history/histories.ts'
+import { Histories } from './jobs/histories.ts'
 import { JobTable } from './jobs/job-table.ts'
-import { dropUnread } from './life-cycle/unread-messages.ts'
 import { Mailboxes } from './links/mailboxes.ts'
-import { writtenOffBy } from './links/open-waits.ts'
-import { type NameMatcher, NameSnapshot } from './names/name-matcher.ts'
+import { type NameMatcher, NameSnapshot } from './name-matcher.ts'
 import { RateWindows } from './groups/rate-windows.ts'
 import { ReadyQueue } from './groups/ready-queue.ts'
 import { ResultWaiters } from './results/result-waiters.ts'
@@ -75,9 +73,7 @@ export class QueueState {
   }
   readonly nextNumber = (): number => ++this.counters.lastNumber
   private readonly consumeStep = (): void => void this.executor.consumeStep()
-  readonly jobs: JobTable = new JobTable(new StepTable(this.consumeStep, () => stepLimitsAt(this.executor.revision)), (job) =>
-    this.forgetLinks(job),
-  )
+  readonly jobs: JobTable = new JobTable(new StepTable(this.consumeStep, () => stepLimitsAt(this.executor.revision)))
   readonly keys: JobKeys = new JobKeys()
   readonly groupLimits: GroupLimits = new GroupLimits(() => this.settings, this)
   readonly ready: ReadyQueue = new ReadyQueue(this.groupLimits, this.nextNumber)
@@ -180,24 +176,6 @@ export class QueueState {
   select({ id, key, position }: JobSelector): JobRecord | undefined {
     const job = this.jobs.get(id === 0 ? this.keys.ownerOf(key) : id)
     return position === 0 || job?.position === position ? job : undefined
-  }
-
-  /** Drops the messages, the wait and the relatives of a job that the queue no longer has. */
-  forgetLinks(job: JobRecord): void {
-    dropUnread(this, job)
-    this.mailboxes.remove(job.id)
-    this.families.remove(job.id, writtenOffBy(this, job))
-    this.waits.delete(job)
-    this.forgetDetails(job)
-    this.keys.failed.onRemoved(job)
-  }
-
-  /** Drops what revision 4 has added to a job, besides its steps. */
-  forgetDetails(job: Pick<JobRecord, 'id' | 'position'>): void {
-    this.tallies.remove(job.id)
-    this.cleanups.remove(job.id)
-    this.histories.remove(job)
-    if (this.restarts.size > 0) this.restarts.delete(job.id)
   }
 
   /** The id of the job that has a key. If none has, that of the finished workflow which had it last, or 0. */

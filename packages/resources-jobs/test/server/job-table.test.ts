@@ -27,7 +27,6 @@ const tables = fc.array(change, { size: 'medium' }).map((changes) => {
       () => undefined,
       () => stepLimits,
     ),
-    () => {},
   )
   for (const [step, { kind, id, ...fields }] of changes.entries()) {
     const position = kind === 'move to the end' ? 1_000 + step : 1_000 - step - 1
@@ -82,7 +81,6 @@ describe('the table of jobs', () => {
         () => undefined,
         () => stepLimits,
       ),
-      () => {},
     )
     const add = (id: number) => groups.add(jobOf(`g${id}`, { id, position: id, state: 'waiting', since: 0 }))
     const bytes = () => memoryOf(groups)

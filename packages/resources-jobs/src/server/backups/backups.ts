@@ -7,7 +7,7 @@ import { EndRestore, RestoreJob, RestoreKey, RestoreLinkedJob } from '../../form
 import { groupCommandOf, settingsCommandOf } from '../../formats/retired/fallbacks.ts'
 import { settingsChangeInput, withoutEarlyDefaults } from '../../formats/settings.ts'
 import { droppedDataMark, firstStepLimits } from '../../formats/step-records.ts'
-import { withoutHistory } from '../history/histories.ts'
+import { withoutHistory } from '../jobs/histories.ts'
 import { hasQueueRule, revisionOf } from '../../revisions.ts'
 import { doomedJobs, LinkBackup } from './linked-restores.ts'
 import type { QueueState } from '../queue-state.ts'

@@ -15,10 +15,11 @@ import {
 } from '../../formats/restore-operations.ts'
 import { hasQueueRule } from '../../revisions.ts'
 import { restoreWorkflowDetail, workflowDetailsOf } from './workflow-details.ts'
-import { startNextCleanup } from '../workflows/cleanups.ts'
+import { startNextCleanup } from '../life-cycle/cleanups.ts'
 import { familyDetailsOf, restoreFamilyDetail } from './family-details.ts'
 import { mayGoOn } from '../links/families.ts'
 import type { JobTransitions } from '../life-cycle/job-transitions.ts'
+import { forgetDetails } from '../life-cycle/removal.ts'
 import type { QueueState } from '../queue-state.ts'
 import type { HasTime } from '../tables.ts'
 
@@ -176,7 +177,7 @@ export class LinkedRestores {
       jobs.steps.removeFrom(id, 0)
 
       const cleanup = this.state.cleanups.addedAs(id)
-      this.state.forgetDetails({ id, position: 0 })
+      forgetDetails(this.state, { id, position: 0 })
       if (cleanup !== undefined) startNextCleanup(this.state, cleanup.origin, logEntry)
     }
   }

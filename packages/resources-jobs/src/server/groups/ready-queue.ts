@@ -2,7 +2,6 @@ import { countField, flagField, recordField, versionedMapOf } from '@copycat/kit
 import { SnapshotList, type Snapshottable } from '@copycat/state-machine'
 import type { JobRecord } from '../../formats/job-records.ts'
 import type { GroupLimits } from './group-limits.ts'
-import type { NameLines } from '../names/name-lines.ts'
 import { positionField, type QueuePosition, rankInGroup } from './queue-positions.ts'
 import { type HasTime, idMap, prefixOf } from '../tables.ts'
 
@@ -25,6 +24,15 @@ const maxSearchedJobs = 100
 // Decides replicated state.
 const maxAdjustments = 200
 
+/** Follows the ready jobs and the waiting members of groups, to order them by name too. */
+export interface LineFollower {
+  addToLine(position: QueuePosition): void
+  removeFromLine(position: QueuePosition): void
+  addMember(job: JobRecord): void
+  removeMember(job: JobRecord): void
+  reopen(group: string): void
+}
+
 /**
  * The order in which waiting jobs start. A job is *ready* if it may be assigned to a worker now. Of each group, only the first
  * waiting jobs are ready: as many as its concurrency and its rate limit allow. So a large group does not hold up the others.
@@ -45,7 +53,7 @@ export class ReadyQueue {
   /** Whether only one job of each group is ready at a time, so that the groups take turns. */
   isFair = false
   /** Learns of every change, once the queue has had a worker with names. */
-  nameLines: NameLines | undefined
+  nameLines: LineFollower | undefined
   private readonly limits: GroupLimits
   private readonly nextNumber: () => number
 

@@ -46,10 +46,8 @@ export class JobTable {
   readonly groupRanks: GroupRanks = new GroupRanks(this.groups, this.jobs)
   /** Total size of the results of the completed jobs. Snapshots don't have it, so it is counted again after an install. */
   resultBytes = 0
-  private readonly onRemoved: (job: JobRecord) => void
 
-  constructor(steps: StepTable, onRemoved: (job: JobRecord) => void) {
-    this.onRemoved = onRemoved
+  constructor(steps: StepTable) {
     this.steps = steps
   }
 
@@ -174,7 +172,7 @@ export class JobTable {
     track(this.oftenFailed, hasOftenFailed, before, job)
   }
 
-  /** Removes a job that has ended. */
+  /** Removes a job that has ended, but not its steps. */
   remove(job: JobRecord): void {
     this.jobs.delete(job.id)
     this.resultBytes -= resultBytesOf(job)
@@ -182,9 +180,6 @@ export class JobTable {
     this.ages[job.state].delete(job)
     this.groups.delete(job)
     this.groupRanks.onChange(job, undefined)
-    // This may still read the job's steps.
-    this.onRemoved(job)
-    this.steps.remove(job)
     this.failures.remove(job.id)
   }
 

@@ -11,7 +11,7 @@ import type { JobTransitions } from './job-transitions.ts'
 import { move } from './move.ts'
 import type { QueueState } from '../queue-state.ts'
 import type { HasTime } from '../tables.ts'
-import { restarted } from '../workflows/rewinds.ts'
+import { restarted } from './rewinds.ts'
 import type { WorkerRecord } from '../worker-table.ts'
 
 /** Jobs larger than this many bytes are not sent in the `given` event, because servers buffer only a few megabytes per client. */

@@ -1,7 +1,7 @@
 import { horizonOf, isWithin, type LastWait } from '../../formats/family-records.ts'
 import { hasEnded, type JobRecord } from '../../formats/job-records.ts'
 import type { ChildEnd } from '../../formats/workflow-records.ts'
-import { isWrittenOff, openWaitOf } from '../links/open-waits.ts'
+import { isWrittenOff, openWaitOf } from './open-waits.ts'
 import type { QueueState } from '../queue-state.ts'
 import { dependentsOf } from './deadlocks.ts'
 

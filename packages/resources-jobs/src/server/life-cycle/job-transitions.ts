@@ -18,16 +18,17 @@ import { withNameOnly } from '../../formats/stored-error.ts'
 import { stopped } from '../../formats/worker-operations.ts'
 import type { ChildEnd } from '../../formats/workflow-records.ts'
 import type { AddedJob } from '../../job-types.ts'
-import { isWrittenOff } from '../links/open-waits.ts'
+import { isWrittenOff } from './open-waits.ts'
 import { ChildRetries } from './child-retries.ts'
 import { dependentsOf } from './deadlocks.ts'
 import { move } from './move.ts'
+import { forgetLinks, removeJob } from './removal.ts'
 import { phaseOf } from './phases.ts'
 import type { QueueState } from '../queue-state.ts'
 import type { HasTime } from '../tables.ts'
-import { withoutHistory } from '../history/histories.ts'
-import { isHeldCleanup, settleCleanups, startNextCleanup } from '../workflows/cleanups.ts'
-import { rewoundTo, withoutFailedSteps } from '../workflows/rewinds.ts'
+import { withoutHistory } from '../jobs/histories.ts'
+import { isHeldCleanup, settleCleanups, startNextCleanup } from './cleanups.ts'
+import { rewoundTo, withoutFailedSteps } from './rewinds.ts'
 import { closeMailbox, isBeingReplaced } from './unread-messages.ts'
 import { awaitsMissedTimers, findWaitEnd, leaveWait } from './wait-ends.ts'
 
@@ -92,7 +93,7 @@ export class JobTransitions {
 
       this.tellParent({ ...stored.job, id: reservedId, error: '' }, 'duplicate', logEntry)
       jobs.steps.removeFrom(reservedId, 0)
-      return this.state.forgetLinks({ ...stored.job, id: reservedId })
+      return forgetLinks(this.state, { ...stored.job, id: reservedId })
     }
 
     const id = reservedId ?? this.nextId(logEntry)
@@ -205,7 +206,7 @@ export class JobTransitions {
     const job = this.state.select(selector)
     if (job === undefined || !hasEnded(job)) return false
 
-    this.state.jobs.remove(job)
+    removeJob(this.state, job)
     return true
   }
 

@@ -1,6 +1,7 @@
 import type { JobRecord } from '../../formats/job-records.ts'
 import type { QueueState } from '../queue-state.ts'
 import type { HasTime } from '../tables.ts'
+import { removeJob } from './removal.ts'
 
 /**
  * Minimum retention (jobs, milliseconds) of completed jobs, whatever the settings, so that `result` after `add` finds its job.
@@ -41,7 +42,7 @@ export function applyRetention(state: QueueState, timeOfDay: number, hasTime: Ha
         counters.dropped += 1
         counters.droppingSince ||= timeOfDay
       }
-      jobs.remove(job)
+      removeJob(state, job)
     }
   }
 

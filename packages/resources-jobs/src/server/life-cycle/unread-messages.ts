@@ -1,10 +1,15 @@
 import type { DatedPosition } from '@copycat/state-machine'
-import { describeJob, hasEnded, type JobRecord } from '../../formats/job-records.ts'
+import { describeJob, hasEnded, type JobInput, type JobRecord } from '../../formats/job-records.ts'
 import type { QueueState } from '../queue-state.ts'
-import type { JobTransitions } from './job-transitions.ts'
 
 // A sender that adds a job and sends to its key doesn't care which job reads the message. If its add was ignored as a duplicate,
 // and the job that had the key ends without reading the message, the queue acts as if the sender had come just after that end.
+
+/** What handing on uses of `JobTransitions`. */
+interface Successors {
+  add(input: JobInput, logEntry: DatedPosition): { readonly id: number }
+  resume(id: number, logEntry: DatedPosition): void
+}
 
 /** Whether a job that is about to be cancelled makes way for another one with its key. `cancel` frees the key beforehand. */
 export function isBeingReplaced({ keys }: QueueState, job: JobRecord): boolean {
@@ -21,7 +26,7 @@ export function closeMailbox(state: QueueState, job: JobRecord, isReplaced: bool
 }
 
 /** Hands on or drops the messages of the jobs that have ended. It comes after a whole transaction, which may add a successor. */
-export function handOnUnread(state: QueueState, transitions: JobTransitions, logEntry: DatedPosition): void {
+export function handOnUnread(state: QueueState, transitions: Successors, logEntry: DatedPosition): void {
   const { closing } = state.mailboxes
   for (let job = closing.shift(); job !== undefined; job = closing.shift()) {
     handOn(state, transitions, job, logEntry)
@@ -51,7 +56,7 @@ export function dropUnread(state: QueueState, job: JobRecord): void {
   mailboxes.dropMessages(job.id)
 }
 
-function handOn(state: QueueState, transitions: JobTransitions, ended: JobRecord, logEntry: DatedPosition): void {
+function handOn(state: QueueState, transitions: Successors, ended: JobRecord, logEntry: DatedPosition): void {
   const { jobs, keys, mailboxes } = state
   const isCompleted = ended.state === 'completed'
 

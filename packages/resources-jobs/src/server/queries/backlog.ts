@@ -1,5 +1,5 @@
 import type { JobRecord } from '../../formats/job-records.ts'
-import type { NameMatcher } from '../names/name-matcher.ts'
+import type { NameMatcher } from '../name-matcher.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** How many of the oldest jobs in a state are asked whether they hold others up. A job that hangs is soon among them. */

@@ -4,7 +4,7 @@ import { decodeError } from '../../formats/stored-error.ts'
 import { titleOf } from '../../job-search.ts'
 import { longestWaiting, longestWaitingByName } from './backlog.ts'
 import { failuresOf } from '../jobs/job-table.ts'
-import type { NameMatcher } from '../names/name-matcher.ts'
+import type { NameMatcher } from '../name-matcher.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** Milliseconds for which jobs may wait with no worker, or with no free concurrency slot, before `health()` reports it. */

@@ -16,7 +16,7 @@ import {
 } from '../../formats/retired/operations.ts'
 import type { FoundJobs, SearchRequest } from '../../formats/selection-operations.ts'
 import type { LinkedJob } from '../../formats/workflow-records.ts'
-import { withoutStory } from '../history/stories.ts'
+import { withoutStory } from './stories.ts'
 import type { QueueState } from '../queue-state.ts'
 import type { Schedules } from '../schedules.ts'
 import { findJobs, selectJob } from './find-jobs.ts'

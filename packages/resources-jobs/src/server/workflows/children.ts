@@ -9,7 +9,7 @@ import { type Child, unfinishedOf, workflowLimits } from '../../formats/workflow
 import { dependentsOf } from '../life-cycle/deadlocks.ts'
 import type { JobTransitions } from '../life-cycle/job-transitions.ts'
 import { move } from '../life-cycle/move.ts'
-import { openWaitOf } from '../links/open-waits.ts'
+import { openWaitOf } from '../life-cycle/open-waits.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** Bytes of children after which a page ends. It has at least one. */

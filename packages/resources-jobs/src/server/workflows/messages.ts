@@ -9,7 +9,7 @@ import type { AddedJob } from '../../job-types.ts'
 import type { JobTransitions } from '../life-cycle/job-transitions.ts'
 import { answers, awaitsMissedTimers, endWait, findAnswer, findWaitEnd, isOverdue } from '../life-cycle/wait-ends.ts'
 import type { IgnoredAdd } from '../links/mailboxes.ts'
-import { closeOpenWait } from '../links/open-waits.ts'
+import { closeOpenWait } from '../life-cycle/open-waits.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** A message without its value. */

@@ -3,9 +3,9 @@ import { type JobRecord, sizeOfStep, type Step } from '../../formats/job-records
 import { type AttemptCounts, type EndedStep, isUnfollowed, type StepOutcomes } from '../../formats/step-operations.ts'
 import { firstStepLimits, type NotedStep, type StepLimits, stepLimits } from '../../formats/step-records.ts'
 import type { SavedSteps } from '../../formats/worker-operations.ts'
-import { closeOpenWait } from '../links/open-waits.ts'
+import { closeOpenWait } from '../life-cycle/open-waits.ts'
 import type { QueueState } from '../queue-state.ts'
-import { checkRoomForCleanup, storeCleanup, withdrawCleanup } from './cleanups.ts'
+import { checkRoomForCleanup, storeCleanup, withdrawCleanup } from '../life-cycle/cleanups.ts'
 
 type CountReads = Pick<StepOutcomes, 'seenCount' | 'believesLast'>
 

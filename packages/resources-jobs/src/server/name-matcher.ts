@@ -1,10 +1,18 @@
-import { SlicedState, type SnapshotInstallation, SnapshotList, SnapshotParts, type Snapshottable } from '@copycat/state-machine'
-import type { JobRecord } from '../../formats/job-records.ts'
-import type { QueueState } from '../queue-state.ts'
-import type { HasTime } from '../tables.ts'
-import type { WorkerRecord } from '../worker-table.ts'
-import { NameLines } from './name-lines.ts'
-import { NamedWorkers } from './named-workers.ts'
+import {
+  type Executor,
+  SlicedState,
+  type SnapshotInstallation,
+  SnapshotList,
+  SnapshotParts,
+  type Snapshottable,
+} from '@copycat/state-machine'
+import type { JobRecord } from '../formats/job-records.ts'
+import type { ReadyQueue } from './groups/ready-queue.ts'
+import type { JobTable } from './jobs/job-table.ts'
+import type { HasTime } from './tables.ts'
+import type { WorkerRecord, WorkerTable } from './worker-table.ts'
+import { NameLines } from './names/name-lines.ts'
+import { NamedWorkers } from './names/named-workers.ts'
 
 /** Earlier jobs are put into the lines in batches, each a unit of work. The remaining budget keeps the queue running. */
 // Decides replicated state.
@@ -18,6 +26,18 @@ interface Progress {
   lastDeparture: number
 }
 
+/** What the matcher uses of `QueueState`. */
+interface MatchedQueue {
+  readonly executor: Executor
+  readonly jobs: JobTable
+  readonly ready: ReadyQueue
+  readonly workers: WorkerTable
+  readonly counters: { readonly lastNumber: number; readonly workerlessSince: number }
+  readonly nextNumber: () => number
+  readonly names: NameMatcher | undefined
+  setNames(names: NameMatcher | undefined): void
+}
+
 /** A job that can start, and its worker. */
 export interface Match {
   readonly job: JobRecord
@@ -29,9 +49,9 @@ export class NameMatcher {
   readonly lines: NameLines
   readonly workers: NamedWorkers
   private progress: Progress
-  private readonly state: QueueState
+  private readonly state: MatchedQueue
 
-  constructor(state: QueueState) {
+  constructor(state: MatchedQueue) {
     this.state = state
     this.lines = new NameLines(state.jobs, state.nextNumber)
     this.workers = new NamedWorkers(() => state.executor.consumeStep())
@@ -142,9 +162,9 @@ export class NameMatcher {
 
 /** The snapshot of a queue's {@link NameMatcher}, which has no chunks if the queue has none. */
 export class NameSnapshot extends SlicedState {
-  private readonly state: QueueState
+  private readonly state: MatchedQueue
 
-  constructor(state: QueueState) {
+  constructor(state: MatchedQueue) {
     super()
     this.state = state
   }

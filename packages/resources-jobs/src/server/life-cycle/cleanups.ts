@@ -4,10 +4,14 @@
 import { TooLargeError } from '@copycat/protocol'
 import type { DatedPosition } from '@copycat/state-machine'
 import { maxCleanups, type StoredCleanup } from '../../formats/cleanup-records.ts'
-import { describeJob, type JobRecord } from '../../formats/job-records.ts'
-import type { JobTransitions } from '../life-cycle/job-transitions.ts'
-import { move } from '../life-cycle/move.ts'
+import { describeJob, type JobRecord, type JobSpec } from '../../formats/job-records.ts'
+import { move } from './move.ts'
 import type { QueueState } from '../queue-state.ts'
+
+/** What clean-ups use of `JobTransitions`. */
+interface HeldJobs {
+  addHeld(spec: JobSpec, logEntry: DatedPosition): number
+}
 
 /** @throws {TooLargeError} */
 export function checkRoomForCleanup({ cleanups }: QueueState, job: JobRecord, step: string): void {
@@ -32,7 +36,7 @@ function unstore({ cleanups }: QueueState, { id }: JobRecord, step: string): boo
 }
 
 /** Adds or drops the clean-ups of a job that has ended, and lets the next one start if the job is one itself. */
-export function settleCleanups(state: QueueState, transitions: JobTransitions, job: JobRecord, logEntry: DatedPosition): void {
+export function settleCleanups(state: QueueState, transitions: HeldJobs, job: JobRecord, logEntry: DatedPosition): void {
   const { cleanups } = state
   if (cleanups.isEmpty) return
 
@@ -50,7 +54,7 @@ export function settleCleanups(state: QueueState, transitions: JobTransitions, j
 
 function addCleanups(
   state: QueueState,
-  transitions: JobTransitions,
+  transitions: HeldJobs,
   { origin, stored }: { origin: JobRecord; stored: readonly StoredCleanup[] },
   logEntry: DatedPosition,
 ): void {

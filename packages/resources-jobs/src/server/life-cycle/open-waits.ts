@@ -8,7 +8,7 @@ import { type Horizon, horizonOf, isWithin, type LastWait } from '../../formats/
 import type { JobRecord, Step } from '../../formats/job-records.ts'
 import { childEnds } from '../../formats/workflow-records.ts'
 import type { QueueState } from '../queue-state.ts'
-import { allChildren } from './families.ts'
+import { allChildren } from '../links/families.ts'
 
 /** How many failed ancestors of a job are asked whether their own parents have gone on without them. */
 // Decides replicated state.

@@ -3,7 +3,7 @@ import { ManagerTag, writeOperationHeader } from '@copycat/core/internal'
 import { type Command, writeOperation } from '@copycat/protocol'
 import type { Serializer } from '@copycat/serializer'
 import type { StateMachine } from '@copycat/state-machine'
-import type { ManagedResource } from './table/managed-resource.ts'
+import type { ManagedResource } from './managed-resource.ts'
 
 /** A built-in state machine with data that it keeps only while memory is plentiful. */
 interface SpareHolder extends StateMachine {

@@ -3,7 +3,7 @@ import { SnapshotList, type Snapshottable } from '@copycat/state-machine'
 import type { JobRecord } from '../../formats/job-records.ts'
 import { droppedDataMark } from '../../formats/step-records.ts'
 import { type Message, messageField } from '../../formats/workflow-records.ts'
-import type { JobTable } from '../jobs/job-table.ts'
+import type { JobTable } from './job-table.ts'
 import { idMap, recordMap } from '../tables.ts'
 
 /** A completed or cancelled job without a history keeps data of up to this many bytes, so that people can recognize it. */
