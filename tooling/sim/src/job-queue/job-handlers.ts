@@ -133,9 +133,9 @@ export class JobHandlers {
     try {
       await this.step(job, run, name, 100, run.worker.client.random.chance(2, 3), { attempts, backoff: { delay: 40 } })
     } catch (error) {
-      // The `attemptTimeout` may have been its last failure, which a later attempt gets.
-      const isReplayed = error instanceof TimeoutError && run.attempt.steps.has(name) && run.attempt.stop === undefined
-      if (!isReplayed && (error as Error).message !== stepFailure) throw error
+      // The `attemptTimeout` may have been its last failure. If it has hit this attempt instead, the next step rejects too.
+      if (error instanceof TimeoutError) return this.step(job, run, 'refund')
+      if ((error as Error).message !== stepFailure) throw error
 
       this.oracle.gotFinalError(run)
       if (job.id % 8 < 4) return this.step(job, run, 'refund')
