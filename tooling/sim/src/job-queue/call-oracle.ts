@@ -1,6 +1,7 @@
 import type { AddedJob, JobFilter, JobInfo, JobState } from '@copycat/resources-jobs'
 import type { Chore, Result } from './client-process.ts'
 import { describe, type Fail, isOpen, type ModelJob, type ModelState, type TaggedOptions } from './model-state.ts'
+import { stepNamesOf } from './model-steps.ts'
 
 /** Which jobs `clean`, `retryAll` or `promoteAll` changes. */
 export interface BulkFilter extends JobFilter {
@@ -83,7 +84,8 @@ export class CallOracle {
 
       const left = matching.find((job, at) => {
         const isUntouched = this.state.jobs.has(job.id) && job.changes === changes[at]
-        if (filter.skipsWaits === true && job.wait?.isParked === true) return false
+        if (filter.skipsWaits === true && (job.wait?.isParked === true || job.isHeld === true)) return false
+        if (filter.skipsWaits !== true && job.origin !== undefined && isOpen(job)) return false
 
         // Another job may have had the key.
         if (isRetry) return isUntouched && job.options.key === undefined && !job.wasSkipped
@@ -125,7 +127,7 @@ export class CallOracle {
         this.fail('job-calls', `${describe(job)} is ${job.state}, but is listed as ${info?.state}`)
       else if (job.state === 'completed' && Number(info.result) !== job.attempt!.token)
         this.fail('job-completion', `${describe(job)} has the result of the attempt ${Number(info.result)}, not of its last one`)
-      else if (info.steps.length !== job.steps.size || info.steps.some((step) => !hasStep(job, step)))
+      else if (info.steps.length !== stepNamesOf(job).length || info.steps.some((step) => !hasStep(job, step)))
         this.fail('job-steps', `${describe(job)} has the steps ${JSON.stringify(info.steps)}`)
     }
 

@@ -8,15 +8,16 @@ export type RaftClient = Awaited<ReturnType<ClientWorld['open']>>
 
 /** The data of a job. */
 export interface Chore {
-  /** Also its `traceContext`. */
+  /** Also its `traceContext`, unless it is a clean-up. */
   readonly tag: string
   /**
    * `poison` blocks its process beyond the lock, `draining` makes it drain, and `hanging` ignores its signal for seconds.
    * A `parent` adds children, and a `receiver` waits for messages.
    */
-  readonly kind: 'plain' | 'poison' | 'draining' | 'hanging' | 'scheduled' | 'parent' | 'receiver'
+  readonly kind: 'plain' | 'poison' | 'draining' | 'hanging' | 'scheduled' | 'parent' | 'receiver' | 'cleanup'
   /** The revision at which it was planned. Its handler uses no later feature, so that all attempts have the same steps. */
   readonly revision: number
+  readonly restarts?: number
 }
 
 /** One client with the resources that it has opened. The result of a job is the token of the attempt that completes it. */

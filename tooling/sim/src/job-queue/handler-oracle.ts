@@ -11,7 +11,7 @@ const maxAbandoned = 100
 export const retriedStep = { name: 'charge', attempts: 3 } as const
 
 /** `suspended`: a wait, or a step that will be retried, has never settled. */
-export type HandlerEnd = 'completed' | 'failed' | 'unrecoverable' | 'snoozed' | 'suspended'
+export type HandlerEnd = 'completed' | 'restarted' | 'failed' | 'unrecoverable' | 'snoozed' | 'suspended'
 
 /** One call of a handler. */
 export interface HandlerRun {
@@ -62,6 +62,10 @@ export class HandlerOracle {
     if (attempt.end !== undefined) this.fail('no-overlapping-attempts', `${what} begins after it has ended`)
     if (job.id !== attempt.job.id || job.data.tag !== options.traceContext || job.name !== options.name)
       this.fail('job-calls', `${what} gets the data of ${job.data.tag}`)
+    if ((job.data.restarts ?? 0) !== attempt.job.restarts) this.fail('job-calls', `${what} gets the data of another run`)
+    if (worker.client.random.chance(1, 4) && job.maxAttempts !== options.attempts + (attempt.job.tally?.spared ?? 0))
+      this.fail('attempt-accounting', `${what} sees a limit of ${job.maxAttempts} attempts`)
+
     // A handler that has read its count keeps that from restarting at 1.
     if (worker.client.random.chance(1, 2) && job.attempt !== attempt.number)
       this.fail('attempt-accounting', `${what} has the number ${job.attempt}, not ${attempt.number}`)
@@ -205,6 +209,12 @@ export class HandlerOracle {
       this.fail('job-steps', `the step ${name} of ${describe(job)} rejects with an error that is not stored`)
     if (run.steps.has(name) && (job.tally?.failed.get(name)?.size ?? 0) < attempts)
       this.fail('job-steps', `the step ${name} of ${describe(job)} rejects before it has used its attempts`)
+  }
+
+  /** `addCleanup` has returned, so the effect that it undoes may begin. */
+  cleanupAdded({ attempt: { job, end } }: HandlerRun, step: string): void {
+    if (end === undefined && !job.steps.has(step))
+      this.fail('job-cleanups', `${describe(job)} goes on before '${step}' is stored`)
   }
 
   /** A signal needs a reason, and must not come early. */

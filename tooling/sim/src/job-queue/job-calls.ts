@@ -1,5 +1,5 @@
 import type { Transaction } from '@copycat/core'
-import { JobFailedError, type JobInfo, JobNotFoundError, type JobState } from '@copycat/resources-jobs'
+import { type Job, JobFailedError, type JobInfo, JobNotFoundError, type JobState } from '@copycat/resources-jobs'
 import {
   hasQueueRule,
   type JobCleanFilter,
@@ -12,6 +12,7 @@ import { type Calls, deadline } from '../resources/calls.ts'
 import type { CallOracle } from './call-oracle.ts'
 import type { Chore, JobClient, Result } from './client-process.ts'
 import type { ModelJob, TaggedOptions } from './model-state.ts'
+import { stepNamesOf } from './model-steps.ts'
 import { type QueueModel, schedulePeriod } from './queue-model.ts'
 import { jobStates, sharedKeys } from './queue-observer.ts'
 import { rateWindows } from './start-rules.ts'
@@ -54,7 +55,10 @@ export class JobCalls {
       ? [this.promote, this.configureGroup, this.configureGroup]
       : []
     const latest = hasQueueRule(this.calls.ports.revision(), 'fairGroups') ? [this.takeTurns] : []
-    return client.random.pick([...actions, ...later, ...latest, readByKey, readRetention, schedule]).call(this, client)
+    const rewinds = hasQueueRule(client.raft.revision, 'restarts') ? [this.retryFrom, this.retryFrom] : []
+    return client.random
+      .pick([...actions, ...later, ...latest, ...rewinds, readByKey, readRetention, schedule])
+      .call(this, client)
   }
 
   plan(random: SeededRandom, kind: Chore['kind'] = 'plain', fixed: Partial<TaggedOptions> = {}): PlannedJob {
@@ -77,6 +81,16 @@ export class JobCalls {
       }),
       ...fixed,
     })
+  }
+
+  planCleanup(random: SeededRandom): Parameters<Job<Chore>['addCleanup']>[1] {
+    const options = {
+      name: random.pick(jobNames),
+      group: random.pick([...groups, undefined]),
+      attempts: 2,
+      backoff: { delay: 100 },
+    }
+    return { data: this.planned('cleanup', options).data, ...options }
   }
 
   kindOf({ options }: ModelJob): Chore['kind'] {
@@ -194,7 +208,7 @@ export class JobCalls {
   }
 
   private planned(kind: Chore['kind'], untagged: Omit<TaggedOptions, 'traceContext'>): PlannedJob {
-    const tag = `job-${++this.tags}`
+    const tag = kind === 'cleanup' ? `<cleanup ${++this.tags}>` : `job-${++this.tags}`
     const options = { ...untagged, traceContext: tag }
     this.oracle.adding(options)
     this.kinds.set(tag, kind)
@@ -272,6 +286,22 @@ export class JobCalls {
       () => queue.remove(this.pick(random, 'completed'), limits),
     ])
     await this.calls.attempt('change', client, change)
+  }
+
+  private async retryFrom(client: JobClient): Promise<void> {
+    const { queue, random } = client
+    const failed = this.model.state.inState('failed').filter(({ steps }) => steps.size > 0)
+    if (failed.length === 0) return
+
+    const job = random.pick(failed)
+    const steps = stepNamesOf(job)
+    const from = random.pick([...steps, steps[0] ?? 'unknown', job.attempt!.culprit ?? 'unknown'])
+    await this.calls.attempt('change', client, () =>
+      queue.retry(job.id, { ...limits, from }).catch((error: unknown) => {
+        // The model has judged this refusal.
+        if (!CopycatError.is(error, 'COPYCAT_APPLICATION')) throw error
+      }),
+    )
   }
 
   private async transact(client: JobClient): Promise<void> {

@@ -11,6 +11,7 @@ import { JobWorkflows } from './job-workflows.ts'
 
 class StepError extends Error {}
 
+const cleanupSteps = ['flow: undo first', 'flow: undo second'] as const
 const stepFailure = 'the step went wrong'
 
 /** Handlers that are quick or slow, block their process, hang, fail, snooze, take steps, and complete jobs by transactions. */
@@ -45,6 +46,7 @@ export class JobHandlers {
     try {
       end = await Promise.race([this.work(job, run), job.suspended.then(() => 'suspended' as const)])
       if (end === 'snoozed') job.snooze(worker.client.random.pick([0, 50, 900]))
+      if (end === 'restarted') end = this.restart(job, run)
       if (end === 'unrecoverable') throw new UnrecoverableError('there is no such address')
       if (end === 'failed') throw job.token % 2 === 0 ? new Error('it went wrong') : new TimeoutError('a call has timed out')
 
@@ -72,10 +74,13 @@ export class JobHandlers {
     if (this.isHealed(client)) return world.sleep(random.integer(30)).then(() => 'completed')
     if (kind === 'scheduled') return random.chance(1, 2) ? 'failed' : 'completed'
 
+    const hasCleanups = job.id % 7 < 3 && kind !== 'cleanup' && hasQueueRule(job.data.revision, 'cleanups')
+    if (hasCleanups) await this.addCleanup(job, run, cleanupSteps[0])
     await this.workflows.run(job, run)
 
     const hasSteps = job.id % 2 === 0
     if (hasSteps) await this.step(job, run, 'first')
+    if (hasCleanups && hasSteps) await this.addCleanup(job, run, cleanupSteps[1])
     if (job.id % 3 === 0 && kind === 'plain') await this.runParallelSteps(job, run)
     if (job.id % 4 < 2 && kind === 'plain' && hasQueueRule(job.data.revision, 'stepAttempts')) await this.charge(job, run)
     if (kind === 'draining' && client.raft.isOpen) this.drain(client)
@@ -90,6 +95,7 @@ export class JobHandlers {
 
     if (run.signal?.aborted === true) await this.linger(run)
     if (hasSteps) await this.step(job, run, 'second')
+    if (hasCleanups && job.id % 7 === 0) await job.withdrawCleanup(cleanupSteps[0])
 
     const dice = random.integer(20)
     if (dice < 4) await this.complete(job, run)
@@ -99,7 +105,22 @@ export class JobHandlers {
     if (dice === 0 && run.attempt.end === 'completed') await world.sleep(3 * lockDuration)
     if (dice < 10) return 'failed'
     if (dice < 12) return 'snoozed'
-    return dice < 13 ? 'unrecoverable' : 'completed'
+    if (dice < 13) return 'unrecoverable'
+    return dice < 16 ? 'restarted' : 'completed'
+  }
+
+  /** A receiver restarts only once, because it would otherwise forget the key of a message that is being sent again. */
+  private restart(job: Job<Chore>, { worker }: HandlerRun): HandlerEnd {
+    const { kind, restarts = 0 } = job.data
+    if (restarts === (kind === 'receiver' ? 1 : 2) || !hasQueueRule(worker.client.raft.revision, 'restarts')) return 'completed'
+
+    job.restart({ ...job.data, restarts: restarts + 1 })
+    return 'restarted'
+  }
+
+  private async addCleanup(job: Job<Chore>, run: HandlerRun, step: string): Promise<void> {
+    await job.addCleanup(step, this.jobCalls.planCleanup(run.worker.client.random))
+    this.oracle.cleanupAdded(run, step)
   }
 
   private isHealed({ world }: JobClient): boolean {

@@ -30,7 +30,7 @@ export class JobWorkflows {
   /** Adds a job that waits, sends a message, cancels a parent, or retries a part of a family. */
   async act(client: JobClient): Promise<void> {
     const { queue, random } = client
-    const waiters = [...this.state.jobs.values()].filter((job) => this.jobCalls.kindOf(job) !== 'plain')
+    const waiters = [...this.state.jobs.values()].filter((job) => !['plain', 'cleanup'].includes(this.jobCalls.kindOf(job)))
     const open = waiters.filter(isOpen)
     const failed = this.state.inState('failed').filter(({ parent, children }) => parent !== undefined || children.length > 0)
     if (failed.length > 0 && random.chance(1, 4)) return this.retry(client, random.pick(failed))
@@ -84,7 +84,7 @@ export class JobWorkflows {
     const hasTimeout = job.id % 3 === 0 && hasQueueRule(job.data.revision, 'childTimeouts')
     const children = await job.waitForChildren('flow: children', { timeout: hasTimeout ? 800 : Infinity })
     const seen = (await Array.fromAsync(children)).map(({ id, state, result }) => `${id} ${state} ${Number(result)}`).join()
-    const expected = attempt.job.childWait!.outcomes.map(({ id, state, token }) => `${id} ${state} ${Number(token)}`).join()
+    const expected = attempt.job.childWait?.outcomes.map(({ id, state, token }) => `${id} ${state} ${Number(token)}`).join()
     if (seen !== expected && attempt.end === undefined)
       this.calls.ports.fail('job-children', `${describe(attempt.job)} reads [${seen}], not [${expected}]`)
 
@@ -103,10 +103,11 @@ export class JobWorkflows {
 
     const body = attempt.job.received.get(step)
     const isRight = message === undefined ? body === '' : body?.includes(message.value as string) === true
-    if (!isRight) fail(`returns ${JSON.stringify(message)}, but has received ${JSON.stringify(body)}`)
+    if (!isRight && attempt.end === undefined)
+      fail(`returns ${JSON.stringify(message)}, but has received ${JSON.stringify(body)}`)
     if (message === undefined) return
 
-    const receiver = `${job.id} ${step}`
+    const receiver = `${job.id} ${job.data.restarts} ${step}`
     if (this.receivers.getOrInsert(message.value, receiver) !== receiver) fail('returns a message that was read before')
   }
 
@@ -125,8 +126,7 @@ export class JobWorkflows {
 
     const impatient = await this.calls.attempt('send', client, () => send(client.random.logBetween(2, 500)), undefined, true)
     const answer = impatient ?? (await this.calls.attempt('send', client, () => send(limits.timeout)))
-    if (typeof answer === 'object' && !job.messageKeys.has(key))
-      this.calls.ports.fail('job-messages', `${describe(job)} lacks the message ${key}, which was acknowledged`)
+    if (typeof answer === 'object') this.checkTaken(key)
   }
 
   private async sendInTransaction(client: JobClient, job: ModelJob): Promise<void> {

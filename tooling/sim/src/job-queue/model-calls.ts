@@ -1,7 +1,8 @@
 import type { AddedJob } from '@copycat/resources-jobs'
 import { forgetStaleWait, onRetried } from './model-children.ts'
 import { isOpen, maxSkew, type ModelAttempt, type ModelJob, type ModelState, type TaggedOptions } from './model-state.ts'
-import { countedOf, forgetFailures, tallyOf } from './model-steps.ts'
+import { restart, rewind } from './model-rewinds.ts'
+import { countedOf, forgetFailures, markPromotion, tallyOf } from './model-steps.ts'
 import { park } from './model-waits.ts'
 import type { Outcome } from './queue-observer.ts'
 
@@ -28,8 +29,8 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   const job: ModelJob = {
     ...{ id, options, isScheduled, state: 'waiting', since: 0, changes: 0, due: [0, 0], place: undefined, isRepeated: false },
     ...{ attempts: 0, interruptions: 0, round: 0, attempt: undefined, keepsGroup: false, isSuperseded: false, steps: new Map() },
-    ...{ failures: [], unread: [], messageKeys: new Set(), received: new Map(), children: [] },
-    ...{ isWrittenOff: false, wasSkipped: false },
+    ...{ failures: [], unread: [], messageKeys: new Map(), received: new Map(), children: [] },
+    ...{ isWrittenOff: false, wasSkipped: false, restarts: 0, storedCleanups: new Map(), cleanups: [] },
   }
   state.jobs.set(id, job)
   state.takeKey(job)
@@ -60,7 +61,7 @@ export function requeue(state: ModelState, job: ModelJob): boolean {
 }
 
 export function retry(state: ModelState, job: ModelJob): boolean {
-  if (job.state !== 'failed' || ![0, job.id].includes(state.ownerOf(job.options.key))) return false
+  if (!isRetriable(state, job) || job.firstUndone !== undefined) return false
 
   Object.assign(job, { attempts: 0, interruptions: 0, place: undefined, round: job.round + 1 })
   forgetFailures(job)
@@ -70,12 +71,16 @@ export function retry(state: ModelState, job: ModelJob): boolean {
   return true
 }
 
+export function retryFrom(state: ModelState, job: ModelJob, step: string): boolean | 'refused' {
+  if (!isRetriable(state, job)) return false
+  return rewind(state, job, step) ? retry(state, job) : 'refused'
+}
+
 export function promote(state: ModelState, job: ModelJob): boolean {
   if (job.state !== 'delayed' && job.state !== 'retrying') return false
-  if (job.wait?.isParked === true) return false
+  if (job.wait?.isParked === true || job.isHeld === true) return false
 
-  const { childWait } = job
-  if (job.state === 'delayed' && childWait !== undefined && job.steps.has(childWait.step)) childWait.isPromoted = true
+  if (job.state === 'delayed') markPromotion(job)
   state.enqueue(job)
   return true
 }
@@ -117,12 +122,15 @@ export function finish(state: ModelState, attempt: ModelAttempt, reported: Outco
   const outcome = outcomeOf(attempt, reported)
   const parks = outcome === 'snoozed' && job.wait?.token === attempt.token
   const isInterrupted = (outcome === 'stalled' || outcome === 'stopped') && attempt.stop?.reason !== 'requeue'
-  if (isInterrupted) job.interruptions += 1
+  if (isInterrupted && !atMostOnce) job.interruptions += 1
   else if (outcome === 'failed' || outcome === 'unrecoverable' || outcome === 'snoozed') job.interruptions = 0
   attempt.worker.attempts.delete(attempt)
 
   if (outcome === 'completed' || outcome === 'cancelled') state.end(job, outcome)
-  else if (outcome === 'failed' || outcome === 'unrecoverable') failAttempt(outcome === 'unrecoverable')
+  else if (outcome === 'restarted') {
+    if (!job.isSuperseded) restart(state, job)
+    runAgain()
+  } else if (outcome === 'failed' || outcome === 'unrecoverable') failAttempt(outcome === 'unrecoverable')
   else if (atMostOnce && (outcome === 'stalled' || outcome === 'stopped')) failAttempt(true)
   else if (isInterrupted && outcome === 'stalled' && job.interruptions >= maxInterruptions && !attempt.isSpared) failAttempt(true)
   else {
@@ -148,6 +156,10 @@ export function failLate(state: ModelState, attempt: ModelAttempt): void {
   job.attempts += 1
   state.end(job, 'failed')
   Object.assign(attempt, { end: 'failed', hasSuspended: false })
+}
+
+function isRetriable(state: ModelState, job: ModelJob): boolean {
+  return job.state === 'failed' && [0, job.id].includes(state.ownerOf(job.options.key))
 }
 
 /** Whether a step with attempts of its own has failed, or was hit by the `attemptTimeout`, and pays in place of the job. */

@@ -8,6 +8,7 @@ import {
   waitsForItself,
 } from './model-relatives.ts'
 import { type ChildWait, isOpen, type ModelChild, type ModelJob, type ModelState, type ModelWait } from './model-state.ts'
+import { forgetStepsFrom } from './model-steps.ts'
 import { resume } from './model-waits.ts'
 
 // What parents learn of their children in the model, and how a retry takes that back.
@@ -15,10 +16,11 @@ import { resume } from './model-waits.ts'
 /** Begins a wait for the children, or asks again. @returns whether it is over. */
 export function awaitChildren(state: ModelState, job: ModelJob, asked: Omit<ModelWait, 'isParked'>): boolean {
   const { step, token } = asked
+  const position = job.steps.size
   const isOld = !state.has('mendedChildren')
   const earlier = isOld ? job.childWait : openWaitOf(state, job)
-  const begun: ChildWait = { step, token, isOld, isStale: isOld, isParentRetried: false, isPromoted: false, outcomes: [] }
-  const wait = earlier?.step === step ? Object.assign(earlier, { token }) : begun
+  const begun: ChildWait = { step, token, position, isOld, isStale: isOld, isParentRetried: false, isClosed: false, outcomes: [] }
+  const wait = earlier?.step === step ? Object.assign(earlier, { token, position }) : begun
   job.childWait = wait
   wait.deadline ??= asked.deadline
 
@@ -29,6 +31,18 @@ export function awaitChildren(state: ModelState, job: ModelJob, asked: Omit<Mode
   for (const child of job.children) if (child.state !== 'unfinished') child.toldBy ??= wait
   wait.outcomes = job.children.map((child) => ({ ...child }))
   return true
+}
+
+/** A later step has failed, or the job waits for a message. */
+export function closeWait({ childWait, steps }: ModelJob): void {
+  if (childWait !== undefined && steps.size === childWait.position + 1) childWait.isClosed = true
+}
+
+/** The children of a job that restarts go on as if it had completed. */
+export function disown(state: ModelState, job: ModelJob): void {
+  writeOff(state, job, ({ toldBy }) => toldBy !== undefined)
+  job.children.length = 0
+  job.childWait = undefined
 }
 
 export function onEnded(state: ModelState, job: ModelJob): void {
@@ -86,9 +100,7 @@ export function mend(state: ModelState, parent: ModelJob): boolean {
 }
 
 function forgetWait(state: ModelState, parent: ModelJob, wait: ChildWait): void {
-  const names = [...parent.steps.keys()]
-  if (parent.steps.has(wait.step)) for (const name of names.slice(names.indexOf(wait.step))) parent.steps.delete(name)
-
+  if (parent.steps.has(wait.step)) forgetStepsFrom(parent, wait.position)
   for (const child of parent.children) if (child.toldBy === wait) child.toldBy = undefined
   Object.assign(wait, { deadline: undefined, isStale: false, isOld: false })
   state.mendedParents.add(parent)

@@ -1,3 +1,4 @@
+import { closeWait } from './model-children.ts'
 import { isOpen, type ModelJob, type ModelMessage, type ModelState, type ModelWait, type TaggedOptions } from './model-state.ts'
 import { answers, endWait, findAnswer, mayBeHeld, resume } from './model-waits.ts'
 
@@ -35,7 +36,8 @@ export function receive(state: ModelState, job: ModelJob, asked: Omit<ModelWait,
   // No message is too late for a wait that only now begins.
   const message = findAnswer(job, earlier === undefined ? { ...wait, deadline: Infinity } : wait)
   const hasTimedOut = wait.deadline <= state.timeOfDay && !(isPending && mayBeHeld(state, job, wait))
-  if (message !== undefined || hasTimedOut) endWait(job, wait, message)
+  if (message !== undefined || hasTimedOut) endWait(state, job, wait, message)
+  else closeWait(job)
 }
 
 /** Counts the unread messages of a job that will never read them. */
@@ -66,7 +68,7 @@ export function handOn(state: ModelState, ended: ModelJob, add: (options: Tagged
 
 function put(job: ModelJob, message: ModelMessage): void {
   job.unread = [...job.unread, message].sort((a, b) => a.number - b.number)
-  if (message.key !== '') job.messageKeys.add(message.key)
+  if (message.key !== '') job.messageKeys.set(message.key, job.restarts)
 }
 
 /** Whether the message addresses a wait that has ended, or has its answer. */

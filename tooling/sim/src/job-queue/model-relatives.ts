@@ -16,19 +16,16 @@ export function hasChildIn({ jobs }: ModelState, { children }: ModelJob, group: 
   return children.some(({ id, state }) => state === 'unfinished' && jobs.get(id)!.options.group === group)
 }
 
-/** The job's latest wait for children, unless it has gone on to store a step or to begin another wait. */
+/** The job's latest wait for children, unless it has gone on to another step or wait. */
 export function openWaitOf(state: ModelState, job: ModelJob): ChildWait | undefined {
-  const { childWait: wait, steps } = job
-  if (wait === undefined || isReleased(job) || !state.has('mendedChildren')) return undefined
-  if (job.wait !== undefined && job.wait.step !== wait.step && job.wait.token >= wait.token) return undefined
+  const { childWait: wait, steps, interruptions } = job
+  if (wait === undefined || wait.isClosed || isReleased(job) || !state.has('mendedChildren')) return undefined
 
   // Of a wait from before revision 4, the queue knows only the step.
-  const at = [...steps.keys()].indexOf(wait.step)
-  if (at === -1) return wait.isOld ? undefined : wait
+  if (steps.size <= wait.position) return wait.isOld ? undefined : wait
 
-  const later = [...steps.values()].slice(at + 1)
-  const hasActed = later.some(({ outcome }) => outcome !== 'unfollowed' || job.state !== 'failed' || wait.isOld)
-  return hasActed || wait.isPromoted ? undefined : wait
+  // An interrupted attempt may have been in the middle of the next step.
+  return steps.size === wait.position + 1 && interruptions === 0 ? wait : undefined
 }
 
 /** Whether a parent has acted on a child's outcome, or is in the attempt that has learnt it. */
@@ -43,9 +40,10 @@ export function isWrittenOff(state: ModelState, job: ModelJob): boolean {
   const { parent } = job
   if (!state.has('mendedChildren') || parent === undefined) return false
   if (job.isWrittenOff) return true
-  if (!state.jobs.has(parent.id)) return false
 
-  if (isBeingCancelled(parent) || hasActedOn(state, parent, copyOf(job))) return true
+  const child = copyOf(job)
+  if (child === undefined || !state.jobs.has(parent.id)) return false
+  if (isBeingCancelled(parent) || hasActedOn(state, parent, child)) return true
   return parent.state === 'failed' && isWrittenOff(state, parent)
 }
 
@@ -91,6 +89,7 @@ function isBeingCancelled({ state, attempt }: ModelJob): boolean {
   return state === 'active' && attempt!.stop?.reason === 'cancel'
 }
 
-function copyOf({ id, parent }: ModelJob): ModelChild {
-  return parent!.children.find((child) => child.id === id && child.state !== 'duplicate')!
+/** Undefined if its parent has restarted since. */
+function copyOf({ id, parent }: ModelJob): ModelChild | undefined {
+  return parent!.children.find((child) => child.id === id && child.state !== 'duplicate')
 }

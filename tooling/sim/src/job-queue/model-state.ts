@@ -54,6 +54,8 @@ export interface ModelAttempt {
   end?: JobState
   /** Whether it has put its job to sleep, which a late step can then still fail. */
   hasSuspended?: boolean
+  /** The step whose error has ended it. */
+  culprit?: string
 }
 
 export interface ModelStep {
@@ -61,6 +63,8 @@ export interface ModelStep {
   readonly token: number
   /** `unfollowed`: the final error of a step with attempts of its own, after which no other step has begun. */
   readonly outcome: 'value' | 'error' | 'unfollowed'
+  /** Whether no retry may forget it, because it holds a message or children, or may do so for all that the queue knows. */
+  readonly isKept: boolean
 }
 
 /** What failed steps have done to the attempts of a job. */
@@ -106,6 +110,8 @@ export interface ChildWait {
   readonly step: string
   /** Of the attempt that has asked last. */
   token: number
+  /** The number of its step. */
+  position: number
   deadline?: number | undefined
   /** The children as they were when it was last answered. */
   outcomes: readonly ModelChild[]
@@ -114,8 +120,8 @@ export interface ChildWait {
   /** Whether children may have been retried since it was answered. */
   isStale: boolean
   isParentRetried: boolean
-  /** `promote` leaves a mark among the steps, which closes the wait as a later step would. */
-  isPromoted: boolean
+  /** Whether a later step has failed, or the job has gone on to wait for a message. */
+  isClosed: boolean
 }
 
 /** A child as its parent must see it. */
@@ -146,7 +152,7 @@ export interface ModelJob {
   isRepeated: boolean
   attempts: number
   interruptions: number
-  /** Counts snoozes, retries of steps and calls of `retry`. Each allows one more run of a job that is `atMostOnce`. */
+  /** Counts snoozes, restarts, and retries by a step or a call. Each allows one more run of a job that is `atMostOnce`. */
   round: number
   /** The latest one. */
   attempt: ModelAttempt | undefined
@@ -159,19 +165,31 @@ export interface ModelJob {
   /** The numbers of all attempts that have failed from revision 2 on. */
   readonly failures: number[]
   unread: readonly ModelMessage[]
-  readonly messageKeys: Set<string>
+  /** Each with the `restarts` at which it came. */
+  readonly messageKeys: Map<string, number>
+  restarts: number
   /** The body of the message that each wait has taken, or `''` after its timeout. */
   readonly received: Map<string, string>
   wait?: ModelWait | undefined
   parent?: ModelJob
   readonly children: ModelChild[]
   /** The latest one. */
-  childWait?: ChildWait
+  childWait?: ChildWait | undefined
   inheritsGroup?: boolean
   /** Whether its parent has ended or was removed, after going on without it. */
   isWrittenOff: boolean
   /** Whether a bulk retry would ever have skipped it. */
   wasSkipped: boolean
+  /** By their steps, in the order in which they were stored. */
+  readonly storedCleanups: Map<string, TaggedOptions>
+  /** Those that have become jobs, in the order in which they run. */
+  readonly cleanups: ModelJob[]
+  /** The number of the first step that they undo, until a retry. -1: it is from before a restart. */
+  firstUndone?: number | undefined
+  /** The job after which it cleans up. */
+  origin?: ModelJob
+  /** Whether it is a clean-up that waits for its turn. */
+  isHeld?: boolean
 }
 
 export function isOpen({ state }: ModelJob): boolean {
@@ -278,6 +296,7 @@ export class ModelState {
   setState(job: ModelJob, state: JobState): void {
     job.state = state
     job.notBefore = undefined
+    job.isHeld = false
     job.since = this.timeOfDay
     job.changes += 1
     this.changesByGroup.set(job.options.group, (this.changesByGroup.get(job.options.group) ?? 0) + 1)
@@ -300,11 +319,8 @@ export class ModelState {
     const hasSuccessor = job.isSuperseded ? job.attempt!.stop?.reason !== 'cancel' : this.ownerOf(options.key) === id
     this.setState(job, state)
     job.keepsGroup = job.isSuperseded = false
-    if (state !== 'failed') {
-      job.steps.clear()
-      job.wait = undefined
-    }
-
+    if (state !== 'failed') job.wait = undefined
+    if (state !== 'failed' && !this.has('histories')) job.steps.clear()
     this.ends.set(id, [...(this.ends.get(id) ?? []), state === 'completed' ? job.attempt!.token : state])
     if (this.ownerOf(options.key) === id) this.keys.set(options.key!, { id, until: this.time + (options.keyTtl ?? 0) })
     this.onEnded(job, state === 'cancelled' && hasSuccessor)

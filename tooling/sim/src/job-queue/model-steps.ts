@@ -1,47 +1,74 @@
 import type { ModelAttempt, ModelJob, ModelStep, StepTally } from './model-state.ts'
-import type { SavedStep } from './queue-observer.ts'
+import type { SavedSteps } from './queue-observer.ts'
 
 // What steps, and their failures, do to the model.
 
-export function storeStep(job: ModelJob, name: string, token: number, outcome: ModelStep['outcome'] = 'value'): void {
-  job.steps.set(name, { token, outcome })
+/** The beginning of the name of a mark that `promote` leaves among the steps. */
+const promotion = 'promotion '
+
+export function storeStep(job: ModelJob, name: string, step: ModelStep): void {
+  job.steps.set(name, step)
   job.interruptions = 0
+}
+
+export function markPromotion({ steps }: ModelJob): void {
+  if ([...steps.keys()].at(-1)?.startsWith(promotion) === false)
+    steps.set(`${promotion}${steps.size}`, { token: 0, outcome: 'value', isKept: false })
+}
+
+/** The steps that users see. */
+export function stepNamesOf({ steps }: ModelJob): string[] {
+  return [...steps.keys()].filter((name) => !name.startsWith(promotion))
+}
+
+export function forgetStepsFrom({ steps }: ModelJob, first: number): void {
+  for (const name of [...steps.keys()].slice(first)) steps.delete(name)
 }
 
 /**
  * Stores the steps that the job lacks, and those that take the place of an unfollowed error.
- * @param dependsOnCount whether the handler may have chosen by `job.attempt` to go on after an error.
- * @returns whether this has stored the last of the steps that failed in the latest such attempt.
+ * @returns whether the count must restart: the steps that failed in the latest such attempt are stored now, or it is too low.
  */
-export function saveSteps({ job, token }: ModelAttempt, steps: readonly SavedStep[], dependsOnCount: boolean): boolean {
+export function saveSteps({ job, token }: ModelAttempt, { steps, seenCount, believesLast }: SavedSteps): boolean {
   const { tally } = job
   const wasPending = hasPendingSteps(tally)
+  let mayHaveUsedCount = believesLast
 
-  for (const { name, next } of steps) {
+  for (const { name, next, kind = 'unknown' } of steps) {
     const outcome = next === '' ? 'value' : next === name ? 'unfollowed' : 'error'
     const before = job.steps.get(name)?.outcome
     if (before === outcome || (before ?? 'unfollowed') !== 'unfollowed') continue
 
-    storeStep(job, name, token, outcome)
+    storeStep(job, name, { token, outcome, isKept: kind === 'unknown' || kind === 'children' })
     if (outcome !== 'unfollowed') tally?.failed.delete(name)
-    if (outcome === 'error' && dependsOnCount && tally !== undefined) tally.floor = countedOf(job)
+    mayHaveUsedCount ||= outcome === 'error'
   }
+  if (tally === undefined) return false
 
-  return wasPending && !hasPendingSteps(tally)
+  // A replay must take the same path, so the count never falls below one by which the handler may have chosen.
+  const floor = mayHaveUsedCount ? Math.min(seenCount - tally.spared, job.options.attempts) : 0
+  const isTooLow = floor > Math.max(tally.floor, job.attempts)
+  tally.floor = Math.max(tally.floor, floor)
+  return isTooLow || (wasPending && !hasPendingSteps(tally))
 }
 
 export function restartCount(job: ModelJob): void {
   const tally = job.tally!
-  const taken = Math.max(0, job.attempts - tally.floor)
-  job.attempts -= taken
-  tally.earlier += taken
+  const total = tally.earlier + job.attempts
+  job.attempts = Math.min(total, tally.floor)
+  tally.earlier = total - job.attempts
   tally.spared = 0
+}
+
+/** Begins to count the failures of a job's steps. Nobody has noted by which count its handler went on after earlier errors. */
+export function openTally(job: ModelJob): StepTally {
+  const hasErrors = job.steps.values().some(({ outcome }) => outcome !== 'value')
+  return tallyOf(job, hasErrors ? job.attempts : 1)
 }
 
 /** A step fails at most once in each attempt. @returns how often it has failed. */
 export function countFailure({ job, token }: ModelAttempt, name: string): number {
-  const hasErrors = job.steps.values().some(({ outcome }) => outcome !== 'value')
-  const tally = tallyOf(job, hasErrors ? job.attempts : 1)
+  const tally = openTally(job)
   const tokens = tally.failed.getOrInsert(name, new Set())
   tokens.add(token)
   tally.latest = token

@@ -30,18 +30,18 @@ export function resume(state: ModelState, job: ModelJob): void {
   if (!isAnswered && wait.deadline > state.timeOfDay) return
 
   if (isForChildren) job.wait = undefined
-  else if (!state.has('handlersEndWaits')) endWait(job, wait, message)
+  else if (!state.has('handlersEndWaits')) endWait(state, job, wait, message)
 
   if (wait.isParked) state.enqueue(job)
   wait.isParked = false
 }
 
 /** Stores the step of a wait for a message. @param message undefined after the timeout. */
-export function endWait(job: ModelJob, { step, token }: ModelWait, message: ModelMessage | undefined): void {
+export function endWait(state: ModelState, job: ModelJob, { step, token }: ModelWait, message: ModelMessage | undefined): void {
   job.wait = undefined
   job.unread = job.unread.filter((other) => other !== message)
   job.received.set(step, message?.body ?? '')
-  storeStep(job, step, token)
+  storeStep(job, step, { token, outcome: 'value', isKept: message !== undefined || !state.has('histories') })
 
   if (message?.add !== undefined) for (const other of job.unread) other.isSpent = false
 }

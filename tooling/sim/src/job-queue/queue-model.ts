@@ -1,8 +1,10 @@
 import type { AddedJob } from '@copycat/resources-jobs'
 import { hasQueueRule } from '@copycat/resources-jobs/test/white-box'
 import { definedOptions } from '@copycat/utils'
+import { CleanupFollower } from './cleanup-follower.ts'
 import * as calls from './model-calls.ts'
-import { isWrittenOff, orphans } from './model-relatives.ts'
+import { closeWait } from './model-children.ts'
+import { isReleased, isWrittenOff, orphans } from './model-relatives.ts'
 import {
   describe,
   type Fail,
@@ -13,7 +15,7 @@ import {
   type ModelWorker,
   type TaggedOptions,
 } from './model-state.ts'
-import { countFailure, restartCount, saveSteps } from './model-steps.ts'
+import { countFailure, openTally, restartCount, saveSteps, stepNamesOf } from './model-steps.ts'
 import { resume } from './model-waits.ts'
 import {
   type GroupSettings,
@@ -68,6 +70,7 @@ export class QueueModel {
   private readonly fail: Fail
   private readonly rules: StartRules
   private readonly workflows: WorkflowFollower
+  private readonly cleanups: CleanupFollower
   private lastId = 0
   private lastToken = 0
   /** The time of day since which the schedule exists. */
@@ -84,6 +87,13 @@ export class QueueModel {
       optionsOf: (tag) => ports.optionsOf(tag),
       add: (options, answer, isCall) => this.add(options, answer, isCall ? 'call' : 'queue'),
     })
+    this.cleanups = new CleanupFollower(this.state, ports.fail, (tag) => ports.optionsOf(tag))
+
+    this.state.onRemoved = (job) => this.workflows.onRemoved(job)
+    this.state.onEnded = (job, isReplaced) => {
+      this.workflows.onEnded(job, isReplaced)
+      this.cleanups.onEnded(job)
+    }
   }
 
   get hasSchedule(): boolean {
@@ -107,12 +117,16 @@ export class QueueModel {
 
     state.timeOfDay = change.timeOfDay
     state.revision = change.revision
+    this.cleanups.seen = change.jobs
     this.apply(change)
     for (const job of state.inState('active')) this.followAttempt(job.attempt!, change.jobs.get(job.id), isTimer)
     for (const seen of change.jobs.values()) if (!state.jobs.has(seen.id) && seen.spec.schedule !== '') this.followSchedule(seen)
     this.followDelays(change)
     if (!change.hasNextPart) this.workflows.followEndOfEntry(change)
-    for (const id of change.jobs.keys()) if (!state.jobs.has(id)) this.fail('job-calls', `job ${id} comes from nowhere`)
+    for (const seen of change.jobs.values().filter(({ id }) => !state.jobs.has(id))) {
+      this.cleanups.checkUnknown(seen)
+      this.fail('job-calls', `job ${seen.id} comes from nowhere`)
+    }
 
     const started = [...change.jobs.values()].filter(({ id, token }) => token !== (state.jobs.get(id)?.attempt?.token ?? 0))
     for (const seen of started.sort((a, b) => a.token - b.token)) this.followStart(seen, change)
@@ -148,6 +162,7 @@ export class QueueModel {
       case 'awaitChildren':
       case 'addChildren':
       case 'deliver':
+      case 'endWait':
       case 'awaitChildrenUntil':
       case 'addInheritingChildren':
         return this.workflows.apply(operation)
@@ -177,11 +192,16 @@ export class QueueModel {
       }
       case 'steps': {
         const attempt = state.attempts.get(operation.input.token)!
-        if (attempt.end === undefined) saveSteps(attempt, operation.input.steps, true)
+        if (attempt.end === undefined)
+          saveSteps(attempt, { ...operation.input, seenCount: attempt.job.attempts, believesLast: false })
         return
       }
       case 'recordSteps':
         return this.recordSteps(operation)
+      case 'restart':
+        return this.report(state.attempts.get(operation.input.token)!, 'restarted')
+      case 'retryFrom':
+        return this.retryFrom(operation.input, operation.result)
       case 'work':
       case 'workByName':
         return this.claim(`${operation.input.origin}/${operation.input.number}`, { ...operation.input, session })
@@ -247,9 +267,17 @@ export class QueueModel {
     if (job !== undefined && position !== 0) this.ports.changedInBulk(job)
     if (job !== undefined && position !== 0 && call === 'retry' && isWrittenOff(state, job))
       this.fail('job-children', `a bulk retry runs ${describe(job)}, although its workflow has gone on without it`)
+    if (job?.origin !== undefined && position !== 0 && call === 'cancel')
+      this.fail('job-cleanups', `a bulk change cancels the clean-up ${describe(job)}`)
     if (job === undefined && id === 0) state.freeKey(key)
     if ((job !== undefined && calls[call](state, job)) !== answer)
       this.fail('job-calls', `${call} of job ${id === 0 ? key : id} answers ${answer}`)
+  }
+
+  private retryFrom({ id, step }: { id: number; step: string }, answer: boolean | 'refused'): void {
+    const job = this.state.jobs.get(id)
+    const expected = job !== undefined && calls.retryFrom(this.state, job, step)
+    if (answer !== expected) this.fail('job-steps', `the retry of job ${id} from '${step}' answers ${answer}, not ${expected}`)
   }
 
   private report(attempt: ModelAttempt, outcome: Outcome, delay: number = 0): void {
@@ -264,12 +292,20 @@ export class QueueModel {
     const { job } = attempt
     if (attempt.end !== undefined) return
 
-    if (saveSteps(attempt, input.steps, input.dependsOnCount)) restartCount(job)
-    const failures = input.failed.map((name) => countFailure(attempt, name)).join()
+    this.cleanups.followStep(job, input)
+    if (saveSteps(attempt, input)) restartCount(job)
+    if (input.failed.length > 0) closeWait(job)
+    if (input.culprit !== undefined) {
+      attempt.culprit = input.culprit
+      openTally(job)
+    }
+
+    const names = input.failed.map(({ name }) => name)
+    const failures = names.map((name) => countFailure(attempt, name)).join()
     if (result?.failures.join() !== failures)
       this.fail(
         'job-steps',
-        `[${input.failed.join()}] of ${describe(job)} have failed [${failures}] times, not [${result?.failures.join()}]`,
+        `[${names.join()}] of ${describe(job)} have failed [${failures}] times, not [${result?.failures.join()}]`,
       )
   }
 
@@ -335,7 +371,7 @@ export class QueueModel {
     for (const job of state.inState('delayed', 'retrying').sort((a, b) => a.due[0] - b.due[0])) {
       const seen = jobs.get(job.id)
       // An ancestor's cancellation is followed afterwards.
-      if (seen === undefined || seen.state === 'cancelled') continue
+      if (seen === undefined || seen.state === 'cancelled' || job.isHeld === true) continue
       if (job.wait?.isParked === true) {
         if (seen.wait === undefined) resume(state, job)
         continue
@@ -395,13 +431,16 @@ export class QueueModel {
     for (const job of state.jobs.values()) {
       const seen = jobs.get(job.id)!
       this.workflows.compare(job, seen)
+      this.cleanups.compare(job, seen)
 
       const interruptions = isOpen(job) ? job.interruptions : seen.interruptions
       if (seen.state !== job.state || seen.attempts !== job.attempts || seen.interruptions !== interruptions)
         this.fail('attempt-accounting', `${describe(job)} is ${describeCounts(seen)}, but must be ${describeCounts(job)}`)
 
-      const stored = seen.steps.map(({ name }) => name).join()
-      const steps = [...job.steps.keys()].join()
+      // The retention's budget decides when a history goes.
+      if (seen.story?.isHistoryLost === true && isReleased(job)) job.steps.clear()
+      const stored = seen.steps.flatMap(({ name }) => name || []).join()
+      const steps = stepNamesOf(job).join()
       if (stored !== steps) this.fail('job-steps', `${describe(job)} has the steps [${stored}], not [${steps}]`)
 
       const remembered = seen.failures.map(({ attempt }) => attempt).join()
@@ -412,7 +451,10 @@ export class QueueModel {
 
     // Several timers may run in one entry, and only one of them frees keys. After downtime, that one has yet to run.
     for (const key of operation.name === 'timer' || operation.name === 'downtime' ? [] : sharedKeys) {
-      if (ownerOf(key) !== state.ownerOf(key))
+      // A free key may still find the finished workflow that had it.
+      const found = state.jobs.get(ownerOf(key))
+      const isHistory = state.has('histories') && state.ownerOf(key) === 0 && found?.options.key === key && !isOpen(found)
+      if (ownerOf(key) !== state.ownerOf(key) && !isHistory)
         this.fail('job-calls', `job ${ownerOf(key)} has the key ${key}, instead of job ${state.ownerOf(key)}`)
     }
   }

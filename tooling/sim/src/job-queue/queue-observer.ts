@@ -38,7 +38,7 @@ export interface ObservedGroup extends Readonly<Record<JobState, number>> {
 }
 
 /** How a worker says that an attempt has ended. `returned`: its handler has not begun. */
-export type Outcome = 'completed' | 'failed' | 'unrecoverable' | 'snoozed' | 'returned' | 'stopped' | 'stalled'
+export type Outcome = 'completed' | 'restarted' | 'failed' | 'unrecoverable' | 'snoozed' | 'returned' | 'stopped' | 'stalled'
 
 /** A job by its id or, if that is 0, by its key. `clean` and `retryAll` add the position at which they have listed it. */
 export interface Selector {
@@ -71,6 +71,15 @@ interface StepId extends AttemptId {
 export interface SavedStep {
   readonly name: string
   readonly next: string
+  /** Only from revision 4 on. */
+  readonly kind?: string
+}
+
+export interface SavedSteps {
+  readonly steps: readonly SavedStep[]
+  /** The highest `job.attempt` that the handler has read, and whether it has also read that this is the last one. */
+  readonly seenCount: number
+  readonly believesLast: boolean
 }
 
 /** The operations of messages and children. The result of adding children is replaced by all children of the job. */
@@ -81,7 +90,7 @@ export type WorkflowOperation =
       { isNew: boolean }
     >
   | Applied<
-      'awaitMessage' | 'awaitChildren' | 'awaitChildrenUntil',
+      'awaitMessage' | 'endWait' | 'awaitChildren' | 'awaitChildrenUntil',
       StepId & { names?: string[]; timeout?: number },
       { status: string; body?: string }
     >
@@ -93,7 +102,8 @@ export type WorkflowOperation =
 
 export type RecordedSteps = Applied<
   'recordSteps',
-  AttemptId & { steps: readonly SavedStep[]; failed: readonly string[]; dependsOnCount: boolean },
+  AttemptId
+    & SavedSteps & { failed: readonly { name: string }[]; culprit?: string; cleanup?: { data: string }; withdrawn?: string },
   { attempt: number; failures: readonly number[] } | undefined
 >
 
@@ -101,6 +111,8 @@ export type RecordedSteps = Applied<
 export type QueueOperation =
   | WorkflowOperation
   | RecordedSteps
+  | Applied<'restart', AttemptId>
+  | Applied<'retryFrom', { id: number; step: string }, boolean | 'refused'>
   | Applied<'awaitEnd', { id: number }>
   | Applied<'configureWithTurns', { change: Partial<Settings>; fairGroups: boolean }>
   | Applied<'add', readonly { spec: { traceContext: string }; runAt: number }[], readonly { id: number; isNew: boolean }[]>
@@ -126,7 +138,7 @@ export interface ObservedJob {
   readonly id: number
   readonly state: JobState
   readonly position: number
-  readonly spec: { readonly traceContext: string; readonly schedule: string; readonly scheduledAt: number }
+  readonly spec: { readonly data: string; readonly traceContext: string; readonly schedule: string; readonly scheduledAt: number }
   readonly attempts: number
   readonly interruptions: number
   /** Of its latest attempt. */
@@ -138,6 +150,12 @@ export interface ObservedJob {
   readonly due: number
   readonly steps: readonly SavedStep[]
   readonly isWrittenOff: boolean | undefined
+  readonly story?: {
+    readonly isHistoryLost: boolean
+    /** The id is 0 while one is only stored. */
+    readonly cleanups: readonly { readonly step: string; readonly id: number }[]
+    readonly cleanupOf: number
+  }
   readonly failures: readonly { readonly attempt: number; readonly startedAt: number }[]
   readonly wait: { readonly step: string; readonly names: readonly string[] } | undefined
   readonly unread: number
@@ -159,7 +177,7 @@ export interface QueueChange extends DatedPosition {
   readonly droppedMessages: number
   /** Whether a later part of its transaction follows. */
   readonly hasNextPart: boolean
-  /** The id of the job that has a key, or 0. */
+  /** The id of the job that a key finds, or 0. */
   ownerOf(key: string): number
   /** The worker to which the attempt with this token was handed over. */
   receiverOf(token: number): { readonly session: number; readonly number: number } | undefined
@@ -285,6 +303,7 @@ export class QueueObserver {
             return result
           } catch (error) {
             if (CopycatError.is(error, 'COPYCAT_WAIT_OVER')) report({ isNew: false })
+            if (CopycatError.is(error, 'COPYCAT_APPLICATION') && name === 'retryFrom') report('refused')
             throw error
           }
         }

@@ -31,16 +31,17 @@ export class WorkflowFollower {
     this.state = state
     this.ports = ports
     this.fail = ports.fail
+  }
 
-    state.onEnded = (job, isReplaced) => {
-      children.onEnded(state, job)
-      if (job.state === 'completed' || isReplaced) this.closing.push(job)
-      else if (job.state === 'cancelled') messages.drop(state, job)
-    }
-    state.onRemoved = (job) => {
-      children.onRemoved(state, job)
-      if (job.state === 'failed') messages.drop(state, job)
-    }
+  onEnded(job: ModelJob, isReplaced: boolean): void {
+    children.onEnded(this.state, job)
+    if (job.state === 'completed' || isReplaced) this.closing.push(job)
+    else if (job.state === 'cancelled') messages.drop(this.state, job)
+  }
+
+  onRemoved(job: ModelJob): void {
+    children.onRemoved(this.state, job)
+    if (job.state === 'failed') messages.drop(this.state, job)
   }
 
   onAdded(options: TaggedOptions, { isNew }: AddedJob): void {
@@ -106,7 +107,7 @@ export class WorkflowFollower {
     const expected = [job.children.length, ...ends.map((end) => job.children.filter(({ state }) => state === end).length)].join()
     if (counted !== expected) this.fail('job-children', `${describe(job)} counts the children [${counted}], not [${expected}]`)
 
-    const isSkipped = job.state === 'failed' && isWrittenOff(this.state, job)
+    const isSkipped = job.state === 'failed' && (isWrittenOff(this.state, job) || job.firstUndone !== undefined)
     job.wasSkipped ||= isSkipped
     if ((seen.isWrittenOff ?? false) !== isSkipped)
       this.fail('job-children', `bulk retries must ${isSkipped ? '' : 'not '}skip ${describe(job)}`)
@@ -161,7 +162,7 @@ export class WorkflowFollower {
     const { state } = this
     if (parent.steps.has(input.step)) return
 
-    storeStep(parent, input.step, input.token)
+    storeStep(parent, input.step, { token: input.token, outcome: 'value', isKept: true })
     for (const { spec, replaces } of input.inputs) {
       const { id } = result[parent.children.length]!
       const isNew = id !== state.ownerOf(spec.key)

@@ -102,6 +102,7 @@ export const invariants = {
     'Each message goes to one wait, in the order sent, or is kept, handed on or reported. A wait ends when it must.',
   'job-children':
     "A parent gets each child's outcome, wakes when the last has ended, and takes its descendants along if cancelled.",
+  'job-cleanups': 'Each stored clean-up becomes exactly one job if its own fails or is cancelled, unless it was withdrawn.',
 
   // Memory
   'memory-quota': 'The state of a server never takes more memory than the quota.',

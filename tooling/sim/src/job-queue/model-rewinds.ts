@@ -1,0 +1,34 @@
+import { disown } from './model-children.ts'
+import type { ModelJob, ModelState } from './model-state.ts'
+import { forgetStepsFrom } from './model-steps.ts'
+
+// How a job of the model forgets steps: all of them by a restart, or some by a retry from a step.
+
+/** The job keeps its key, its parent, its unread messages and its clean-ups. */
+export function restart(state: ModelState, job: ModelJob): void {
+  disown(state, job)
+  job.steps.clear()
+  job.received.clear()
+
+  // The key of a message lasts for the rest of its run, and for the next one.
+  for (const [key, run] of job.messageKeys) if (run < job.restarts) job.messageKeys.delete(key)
+  Object.assign(job, { attempts: 0, interruptions: 0, place: undefined, tally: undefined, wait: undefined })
+  job.restarts += 1
+  job.round += 1
+}
+
+/** Forgets a step of a failed job, and the later ones. @returns false if the queue must refuse that. */
+export function rewind(state: ModelState, job: ModelJob, step: string): boolean {
+  const { steps, firstUndone, cleanups } = job
+  if (!steps.has(step) && job.attempt!.culprit !== step) return false
+
+  const first = steps.has(step) ? [...steps.keys()].indexOf(step) : steps.size
+  const isCleaningUp = cleanups.some(({ id, state: now }) => state.jobs.has(id) && now !== 'completed' && now !== 'cancelled')
+  if (firstUndone !== undefined && (first > firstUndone || isCleaningUp)) return false
+  if ([...steps.values()].slice(first).some(({ isKept }) => isKept)) return false
+
+  if (steps.has(step)) job.wait = undefined
+  job.firstUndone = undefined
+  forgetStepsFrom(job, first)
+  return true
+}
