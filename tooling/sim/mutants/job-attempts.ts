@@ -128,8 +128,8 @@ export const jobAttempts: readonly Mutant[] = [
     edits: [
       {
         file: attempt,
-        replace: 'if (this.steps !== undefined) await this.steps.saving',
-        by: "await this.steps?.saving; return queue.submit(finishOf(report)).catch(() => 'stale' as const)",
+        replace: 'if (this.steps === undefined) return this.sendReport(report)',
+        by: "return Promise.resolve(this.steps?.store.saving).then(() => this.host.queue.submit(finishOf(report))).catch(() => 'stale')",
       },
     ],
   },
