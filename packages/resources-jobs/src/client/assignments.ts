@@ -4,7 +4,7 @@ import { type AttemptId, ReadAssignment } from '../formats/worker-operations.ts'
 import { hasQueueRule } from '../revisions.ts'
 import type { QueueConnection } from './queue-connection.ts'
 
-/** An assignment, with the step at which the job has waited or failed, if it has. */
+/** An assignment, with the wait at which the job stands, if any. */
 export type WorkerAssignment = Assignment & { readonly reached?: string | undefined }
 
 /** Reads what the `given` event had no room for. Undefined: the attempt has ended, or was told to stop. */

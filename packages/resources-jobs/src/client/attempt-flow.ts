@@ -13,7 +13,6 @@ import { afterReactions } from './replay-order.ts'
 import type { StepOwner } from './step-owner.ts'
 import { stepPolicyOf } from './step-policy.ts'
 import type { StepScopes } from './step-scopes.ts'
-import type { CleanupEffects } from './step-store.ts'
 import { isUnrecoverable } from './thrown-value.ts'
 import { StillWaiting, WillRetry } from './unsettled.ts'
 import { watchAwaits } from './watched-promise.ts'
@@ -112,7 +111,7 @@ export class AttemptFlow {
         checkName('addCleanup(step)', name)
         return cleanupSpecOf(this.host.queue.context, job)
       })
-      return this.changeCleanups(name, 'addCleanup', { cleanup })
+      return this.changeCleanups({ name, fn: () => name, kind: 'addCleanup', effects: { cleanup } })
     })
   }
 
@@ -120,13 +119,14 @@ export class AttemptFlow {
   withdrawCleanup(step: string): Promise<void> {
     return this.guard(step, () => {
       this.steps.validate(() => checkName('withdrawCleanup(step)', step))
-      return this.changeCleanups(derivedNameOf(step, 'withdrawn'), 'withdrawCleanup', { withdrawn: step })
+      const name = derivedNameOf(step, 'withdrawn')
+      return this.changeCleanups({ name, fn: () => step, kind: 'withdrawCleanup', effects: { withdrawn: step } })
     })
   }
 
-  private changeCleanups(name: string, kind: StepKind, effects: CleanupEffects): Promise<void> {
+  private async changeCleanups(call: StepCall<string>): Promise<void> {
     this.steps.require('cleanups', 'a job can have clean-ups')
-    return this.begin({ name, fn: () => undefined, kind, effects })
+    await this.begin(call)
   }
 
   /** Runs the step of a sleep or wait. Call it at once from {@link wait}. */

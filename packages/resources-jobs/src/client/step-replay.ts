@@ -16,7 +16,7 @@ export interface StoredOutcome {
 }
 
 export interface ReplayOptions {
-  /** The step at which the job has waited or failed, without storing it. */
+  /** The wait at which the job stands, and which it has yet to store. */
   readonly reached?: string | undefined
   readonly maxSteps?: number
 }
@@ -50,7 +50,7 @@ export class StepReplay {
   /** The steps that the job will have once those of this attempt are stored. */
   private count: number
   private readonly maxSteps: number
-  /** The step at which the job has waited or failed, and the position that it would have had. */
+  /** The wait at which the job stands, and the position that it would have had. */
   private readonly reached: { readonly name: string | undefined; readonly position: number }
   /** The errors that the handler has received, by the name of their step. The next attempt would run the open steps again. */
   private readonly openErrors = new Map<string, unknown>()

@@ -136,13 +136,13 @@ export const restartInput: OpenInput<AttemptId & { data: string }> = openInput(
   recordField<AttemptId & { data: string }>({ ...attemptFields, data: opaqueField }),
 )
 
-/** Like a `Finish` that completes the job, but starts it afresh with this data. */
+/** Like a `Finish` that completes the job, but starts it afresh with this data. Over quota, it must not make the job grow. */
 export const Restart: CommandType<AttemptId & { data: string }, ReportAnswer> = defineCommand(
   'restart',
   restartInput,
   answerField,
   {
-    allowedOverQuota: 'reserve',
+    allowedOverQuota: true,
     since: 4,
   },
 )

@@ -39,8 +39,7 @@ export interface WorkerName {
 
 /**
  * Event that gives a worker an attempt. For a large job `assignment` is omitted, and the worker sends {@link ReadAssignment}.
- * `due` is the time of day for which the job has waited, if any. `reached` names the step at which the job stands without having
- * stored it, because it has waited or failed there.
+ * `due` is the time of day for which the job has waited, if any. `reached` names the wait at which the job stands.
  */
 export const given: EventType<AttemptId & { request: number; assignment?: Uint8Array; due?: number; reached?: string }> =
   new EventType('given')

@@ -154,6 +154,22 @@ describe('a job whose clean-ups were added', () => {
     expect({ state: (await job()).state, log }).toEqual({ state: 'completed', log: [...undone, 'flight', 'hotel'] })
   })
 
+  it('keeps a bulk retry from running its failed children', async () => {
+    const parent = async (job: Job<string>) => {
+      await job.addCleanup('refund', { data: 'refund' })
+      await job.addChildren('add', [{ data: 'ship' }])
+      await job.waitForChildren('end')
+      return giveUp()
+    }
+    const { queue, id, job } = await startWorkflow(parent, {}, ({ data }) => data === 'refund' || giveUp())
+    await job()
+    expect(await queue.retryAll()).toBe(0)
+
+    await queue.remove(id)
+
+    expect({ retried: await queue.retryAll(), failed: (await queue.counts()).failed }).toEqual({ retried: 0, failed: 1 })
+  })
+
   it('is not retried while one of them could still run', async () => {
     const { queue, id } = await book(giveUp, {}, 'stuck')
 

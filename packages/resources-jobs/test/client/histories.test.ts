@@ -92,6 +92,19 @@ describe('a finished workflow', () => {
     expect({ isNew: next.isNew, found: await queue.get({ key: 'run' }) }).toEqual({ isNew: true, found: undefined })
   })
 
+  it("doesn't lose its key to an older job that is cancelled later", async () => {
+    const parent = (job: Job<string>) => job.addChildren('add', [{ data: 'old', key: 'run' }]).then(() => waitToGo(job))
+    const other = (job: Job<string>) =>
+      job.step('a', ignore).then(() => job.data === 'new' || Promise.reject(new UnrecoverableError()))
+    const { queue, id, job } = await startWorkflow(parent, {}, other)
+    await job()
+    await job((await queue.add('new', { key: 'run' })).id)
+
+    await queue.cancel(id)
+
+    expect(await queue.get({ key: 'run' })).toMatchObject({ data: 'new' })
+  })
+
   it('gives its history up over quota, and says so', async () => {
     const { shop, queue, id } = await finish()
     shop.cluster.isOverQuota = true

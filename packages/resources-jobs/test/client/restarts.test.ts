@@ -98,6 +98,24 @@ describe('a restart', () => {
     expect(calls).toEqual(['root', 'again', 'refund again', 'release'])
   })
 
+  it.each([
+    ['goes on over quota if it frees memory', 1_500, 1],
+    ['waits over quota if it would take more', 3_000, undefined],
+  ])('%s', async (_, length, restarts) => {
+    const { shop, job, warnings } = await start(async (job) => {
+      if (job.data !== 'root') return undefined
+      await job.step('large', () => 'x'.repeat(2_000))
+      shop.cluster.isOverQuota = true
+      return job.restart('x'.repeat(length))
+    })
+    expect([(await job()).restarts, warnings.length]).toEqual([restarts, restarts === 1 ? 0 : 1])
+
+    shop.cluster.isOverQuota = false
+    await shop.pass(1_000)
+
+    expect(await job()).toMatchObject({ state: 'completed', restarts: 1 })
+  })
+
   it('is refused inside a step, which a replay would skip', async () => {
     const { job } = await start((job) => job.step('a', () => job.restart('again')), { attempts: 1 })
 
@@ -106,6 +124,12 @@ describe('a restart', () => {
 })
 
 describe('a retry from a step', () => {
+  async function useAndWithdraw(job: Job<string>) {
+    await job.addCleanup('undo', { data: 'undo' })
+    await job.step('use', ignore)
+    await job.withdrawCleanup('undo')
+  }
+
   async function failAfter(middle: (job: Job<string>) => Promise<unknown>) {
     const log: string[] = []
     const workflow = await startWorkflow(
@@ -139,6 +163,7 @@ describe('a retry from a step', () => {
     ['d', 'no such step', waitToGo],
     ['a', "the message that 'go' has read", waitToGo],
     ['a', "the children of 'add'", (job) => job.addChildren('add', [{ data: 'child' }])],
+    ['use', 'without that clean-up', useAndWithdraw],
   ])("refuses '%s' because of %s, and changes nothing", async (from, reason, middle) => {
     const { queue, id, job } = await failAfter(middle)
     const before = await job()
@@ -196,6 +221,16 @@ describe('a step that a deploy adds to a loop', () => {
     ['sleep', (job, name) => job.sleep(name, day)],
     ['wait', (job, name) => job.waitForMessage(name, 'go', { timeout: day })],
   ]
+
+  it.each(guards)('is retried after a failure, with isReplaying %s', async (_, guard) => {
+    let bills = 0
+    const { job } = await startWorkflow(async (job) => {
+      await job.step('model', ignore)
+      await guard(job, 'bill', () => (++bills === 1 ? Promise.reject(new Error('busy')) : undefined))
+    })
+
+    expect({ state: (await job()).state, bills }).toEqual({ state: 'completed', bills: 2 })
+  })
 
   describe.each(pauses)('whose job is at a %s', (_, pause) => {
     it.each(guards)('skips the turns that are over, with isReplaying %s', async (_, guard) => {

@@ -20,7 +20,7 @@ const maxEventBytes = 16 * 1024
 
 /** Milliseconds after which a job with many steps is offered again, if its worker has given it back. */
 // Decides replicated state.
-const unreadableDelay = 1_000
+const unreadableDelay = 5_000
 
 type AttemptEnd = Omit<Report, 'id' | 'token'>
 
@@ -102,13 +102,13 @@ export class Attempts {
     return job.stepBytes === 0 || this.state.jobs.steps.fits(job, noSteps, firstStepLimits)
   }
 
-  /** The step at which a job stands without having stored it, because it has waited or failed there. */
+  /** The wait at which a job stands, and which it has yet to store. */
   reachedBy(job: JobRecord): string | undefined {
-    const { jobs, families, tallies, waits } = this.state
+    const { jobs, families, waits } = this.state
     if (job.stepBytes === 0 || !this.state.has('histories')) return undefined
 
-    const names = [waits.get(job.id)?.step, families.of(job.id).lastWait?.step, tallies.of(job.id).culprit]
-    return names.find((name) => name !== undefined && name !== '' && jobs.steps.numberOf(job, name) === undefined)
+    const names = [waits.get(job.id)?.step, families.of(job.id).lastWait?.step]
+    return names.find((name) => name !== undefined && jobs.steps.numberOf(job, name) === undefined)
   }
 
   assignmentOf(job: JobRecord, timeOfDay: number, steps: readonly Step[] = this.state.jobs.steps.of(job)): Assignment {
@@ -236,8 +236,7 @@ export class Attempts {
         if (job.stop !== 'requeue') return this.interrupt(job, worker, false, logEntry)
         break
       case 'returned':
-        // A worker of 0.13.0 can't read the job, and would get it again at once.
-        if (!this.fitsAssignment(job)) return this.runAgain({ ...job, attempts: job.attempts - 1 }, unreadableDelay, logEntry)
+        if (!this.fitsAssignment(job) && worker.stage === 'running' && job.stop === '') return this.offerLater(job, logEntry)
     }
 
     this.runAgain({ ...job, attempts: job.attempts - 1 }, 0, logEntry)
@@ -274,6 +273,12 @@ export class Attempts {
 
     if (isFinal || spec.atMostOnce || attempts >= spec.maxAttempts) this.transitions.end(job, 'failed', logEntry)
     else this.runAgain(job, backoffAfter(spec, id, attempts), logEntry)
+  }
+
+  /** A worker of 0.13.0 can't read so many steps, and would get the job again at once. */
+  private offerLater(job: JobRecord, logEntry: DatedPosition): void {
+    this.state.executor.warn(`${describeJob(job)} was given back, because its steps need a worker of 0.14.0 or later`)
+    this.runAgain({ ...job, attempts: job.attempts - 1 }, unreadableDelay, logEntry)
   }
 
   /** A job that has lost its key is about to be cancelled, and keeps its history. */

@@ -307,7 +307,9 @@ export class JobTransitions {
     const { jobs, keys, waiters, executor } = this.state
     const { id, spec, error, output } = job
     const hasHistory = state !== 'failed' && job.stepBytes !== 0 && this.state.has('histories')
-    const isLastOwner = hasHistory ? spec.key !== '' && [0, id].includes(keys.ownerOf(spec.key)) : keys.ownerOf(spec.key) === id
+    // `cancel` has freed the key already. A job that had failed before is the last owner only if the table still says so.
+    const owner = keys.ownerOf(spec.key)
+    const isLastOwner = owner === id || (owner === 0 && hasHistory && spec.key !== '' && job.state !== 'failed')
     if (isLastOwner && (hasHistory || state === 'failed') && this.state.has('workflows')) keys.failed.set(spec.key, id)
 
     let kept = job
@@ -354,8 +356,7 @@ export class JobTransitions {
   }
 
   private cancelChild(id: number, logEntry: DatedPosition): void {
-    const { jobs, keys } = this.state
-    const job = jobs.get(id)
+    const job = this.state.jobs.get(id)
     const isRetriable = job?.state === 'failed' && this.state.has('failedChildrenCancel')
     if (job === undefined || (hasEnded(job) && !isRetriable)) return
 
@@ -363,7 +364,6 @@ export class JobTransitions {
     this.cancel({ id, key: '', position: 0 }, logEntry)
     if (!isRetriable) return
 
-    keys.failed.onRemoved(job)
     this.end(job, 'cancelled', logEntry)
   }
 

@@ -27,7 +27,7 @@ export function openWaitOf(state: QueueState, parent: JobRecord): LastWait | und
   if (family.isReleased || !state.has('mendedChildren')) return undefined
 
   const wait = family.lastWait ?? unrecordedWaitOf(state, parent, family.sealed)
-  if (wait === undefined || wait.isClosed) return undefined
+  if (wait === undefined || wait.isClosed || state.cleanups.undoneOf(parent.id) !== undefined) return undefined
 
   // An interrupted attempt may have been in the middle of the next step.
   const count = jobs.steps.countOf(parent)
@@ -70,6 +70,8 @@ export function writtenOffBy(state: QueueState, job: JobRecord): Horizon | undef
 
 /** Includes what the parent is acting on: the attempt that has just learnt of a failure may be in the middle of a rollback. */
 function actedOnBy(state: QueueState, parent: JobRecord): Horizon {
+  if (state.cleanups.undoneOf(parent.id) !== undefined) return allChildren
+
   const wait = openWaitOf(state, parent)
   const isActing = parent.state === 'active' && parent.token === wait?.token && !wait.isParentRetried
   return wait === undefined || isActing ? horizonOf(state.families.of(parent.id)) : wait.before

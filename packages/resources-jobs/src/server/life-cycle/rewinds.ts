@@ -1,10 +1,15 @@
-import { ApplicationError } from '@copycat/protocol'
+import { ApplicationError, QuotaError } from '@copycat/protocol'
 import { describeJob, type JobRecord, wakeUpStep } from '../../formats/job-records.ts'
 import { isUnfollowed } from '../../formats/step-operations.ts'
 import type { NotedStep } from '../../formats/step-records.ts'
+import type { AttemptId } from '../../formats/worker-operations.ts'
 import type { QueueState } from '../queue-state.ts'
 
 // How a job forgets steps, so that its next attempt runs them again. Each function returns the job, which the caller must store.
+
+/** Over quota, a job can always restart with data of this many bytes. */
+// Decides replicated state.
+const smallDataBytes = 1_024
 
 /** Gives steps their attempts back, unless the handler has acted on their errors with another step. */
 export function withoutFailedSteps({ jobs, tallies }: QueueState, job: JobRecord): JobRecord {
@@ -34,7 +39,8 @@ export function rewoundTo(state: QueueState, job: JobRecord, step: string): JobR
   if (stored === undefined && tallies.culpritOf(job) !== step) refuse('it has no such step')
 
   const first = stored ?? jobs.steps.countOf(job)
-  const reason = whyUndone(state, job, first) ?? jobs.steps.from(job, first).map(whyKept).find(Boolean)
+  const forgotten = [...jobs.steps.from(job, first)]
+  const reason = whyUndone(state, job, first) ?? forgotten.map(whyKept).find(Boolean) ?? whyUnguarded(forgotten)
   if (reason !== undefined) refuse(reason)
 
   cleanups.setUndone(job.id, undefined)
@@ -54,12 +60,27 @@ function whyUndone({ jobs, cleanups }: QueueState, job: JobRecord, count: number
   return open && `its clean-up, job ${open.id}, has not completed. Wait for it, and retry or remove it if it has failed`
 }
 
+/** Both steps of a clean-up have its name as their value. */
+function whyUnguarded(forgotten: readonly NotedStep[]): string | undefined {
+  const storedAgain = new Set(forgotten.filter(({ note }) => note?.kind === 'addCleanup').map(({ value }) => value))
+  const withdrawal = forgotten.find(({ note, value }) => note?.kind === 'withdrawCleanup' && !storedAgain.has(value))
+  return withdrawal && `the steps before '${withdrawal.name}' would run without that clean-up. Name the step that has stored it`
+}
+
 function whyKept({ name, value, note }: NotedStep): string | undefined {
   if (name === wakeUpStep.name) return undefined
   if (note === undefined) return `an earlier release has stored '${name}', which may hold a message or children`
   if (note.kind === 'message' && value !== '') return `the message that '${name}' has read would be lost`
   if (note.kind === 'addChildren' || note.kind === 'children') return `the children of '${name}' would run again`
   return undefined
+}
+
+/** A restart usually frees memory, so the quota refuses only one that would take more. @throws {QuotaError} */
+export function checkRoomForRestart(state: QueueState, attempt: AttemptId, data: string): void {
+  const job = state.activeJob(attempt)
+  const grows = job?.stop === '' && data.length > Math.max(smallDataBytes, job.spec.data.length + job.stepBytes)
+  if (grows && state.executor.isOverQuota)
+    throw new QuotaError('the queue is over quota, so a job cannot restart with more data: remove jobs or add memory')
 }
 
 /** The job as it starts afresh. Its children go on as if it had completed, and its messages and clean-ups stay. */
