@@ -16,24 +16,29 @@ async function startRollout(count: number, { size = 1, isBroken = (_device: stri
   const gate = { installs: 0, limit: Infinity, ...Promise.withResolvers<void>() }
   const install = async (device: string, version: string): Promise<void> => {
     if (version === '2' && isBroken(device)) throw new Error('the disk is full')
+    if (version === '2' && ++gate.installs >= gate.limit) await gate.promise
     versions.set(device, version)
-    if (++gate.installs >= gate.limit) await gate.promise
   }
 
   const instances = [await cluster.client(), await cluster.client()] as const
   const rollouts = await openRollouts(instances[0], install)
   await openRollouts(instances[1], install)
-  const { id } = await rollouts.add({ devices, version: '2', previous: '1' })
+  const { id } = await rollouts.add({ devices, version: '2', previous: '1' }, { name: 'rollout' })
 
   return {
     ...{ cluster, instances, rollouts, id },
     countAt: (version: string) => [...versions.values()].filter((each) => each === version).length,
-    /** Lets the installs that are held finish, and holds those from this number on, after they have changed their devices. */
+    /** Lets the installs that are held finish, and holds the updates from this number on, before they change their devices. */
     holdAt(limit: number): void {
       gate.resolve()
       Object.assign(gate, { limit }, Promise.withResolvers())
     },
     report: () => cluster.until(rollouts.result(id), 300_000),
+    /** The reports of the rollbacks, once they have all finished. */
+    async rollbacks(): Promise<unknown[]> {
+      const { cleanups = [] } = (await rollouts.get(id))!
+      return cluster.until(Promise.all(cleanups.map((cleanup) => rollouts.result(cleanup.id!))), 300_000)
+    },
   }
 }
 
@@ -54,22 +59,23 @@ it('reaches each of 10,000 devices and counts it once, although the leader and a
   await cluster.kill(instances[1])
   holdAt(Infinity)
 
-  expect(await report()).toEqual({ outcome: 'done', succeeded: 9_999, failed: ['device 4711'] })
+  expect(await report()).toEqual({ succeeded: 9_999, failed: ['device 4711'] })
   expect(countAt('2')).toBe(9_999)
   expect((await rollouts.get(id))!.children).toMatchObject({ total: 10_000, completed: 9_999, failed: 1 })
 })
 
 it('rolls back if nobody approves within 30 days', async () => {
-  const { cluster, rollouts, id, countAt, report } = await startRollout(10_000)
+  const { cluster, rollouts, id, countAt, report, rollbacks } = await startRollout(10_000)
   await cluster.advance(1_000)
 
   await cluster.advance(30 * day - 60_000)
   expect({ waitsFor: (await rollouts.get(id))!.waitsFor?.names, updated: countAt('2') }).toEqual({
-    waitsFor: ['approve', 'cancel'],
+    waitsFor: ['approve'],
     updated: 100,
   })
 
-  expect(await report()).toEqual({ outcome: 'not approved', succeeded: 100, failed: [] })
+  await expect(report()).rejects.toThrow('nobody has approved stage 0.1')
+  expect(await rollbacks()).toEqual([{ succeeded: 100, failed: [] }])
   expect(countAt('2')).toBe(0)
 })
 
@@ -85,22 +91,24 @@ it("refuses a second approval of a stage, which doesn't approve the next one", a
   expect(countAt('2')).toBe(20)
 })
 
-it('rolls back after the running stage if it is cancelled', async () => {
-  const { cluster, rollouts, id, countAt, holdAt, report } = await startRollout(3_000)
-  holdAt(40)
+it('rolls back if it is cancelled, also the devices whose installs were still running', async () => {
+  const { cluster, rollouts, id, countAt, holdAt, rollbacks } = await startRollout(3_000)
+  holdAt(280)
   for (const share of [0.1, 1]) await approve(rollouts, id, share, 'ada')
   await cluster.advance(1_000)
 
-  await rollouts.send(id, 'cancel')
+  await rollouts.cancel(id)
+  await cluster.advance(5_000)
   holdAt(Infinity)
 
-  expect(await report()).toEqual({ outcome: 'cancelled', succeeded: 300, failed: [] })
+  expect(await rollbacks()).toEqual([270, 30].map((succeeded) => ({ succeeded, failed: [] })))
   expect(countAt('2')).toBe(0)
 })
 
 it('rolls back by itself if too many devices fail', async () => {
-  const { countAt, report } = await startRollout(1_000, { isBroken: (device) => device === 'device 3' })
+  const { countAt, report, rollbacks } = await startRollout(1_000, { isBroken: (device) => device === 'device 3' })
 
-  expect(await report()).toEqual({ outcome: 'too many failures', succeeded: 10, failed: [] })
+  await expect(report()).rejects.toThrow('1 of 10 installs failed')
+  expect(await rollbacks()).toEqual([{ succeeded: 10, failed: [] }])
   expect(countAt('2')).toBe(0)
 })
