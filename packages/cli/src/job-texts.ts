@@ -26,6 +26,8 @@ type Column = readonly [head: string, cell: (job: ListedJob) => string | number]
 const maxLength = { cell: 100, step: 2_000, value: 20_000 } as const
 
 const droppedData = 'None is kept. The queue drops data of more than 512 bytes when a job is completed or cancelled.'
+const droppedHistory =
+  'The queue has needed the room, and dropped the steps and messages of this job, and data of over 512 bytes.'
 
 const since: Column = ['SINCE', (job) => timeText(job.since)]
 const attempts: Column = ['ATTEMPTS', (job) => job.attemptsMade]
@@ -53,6 +55,8 @@ export function jobsText(state: JobState | 'all', jobs: readonly ListedJob[]): s
     ['NAME', (job) => shortened(job.name ?? '')],
     ['GROUP', (job) => shortened(job.group ?? '')],
     ['PARENT', (job) => job.parent ?? ''],
+    ['CLEANS UP AFTER', (job) => job.cleanupOf ?? ''],
+    ['FAILED STEP', (job) => shortened(job.failedStep ?? '')],
     ['WAITS FOR', (job) => shortened(waitText(job) ?? '')],
     ['WAITS SINCE', (job) => (job.waitsFor === undefined ? '' : timeText(job.waitsFor.since))],
     ['STOPPING', (job) => job.stopReason ?? ''],
@@ -72,18 +76,24 @@ export function jobText(job: ListedJob): string {
   const limit = job.maxAttempts === Infinity ? '' : ` of ${job.maxAttempts}`
   const total = job.countedAttempts === undefined ? '' : ` (${job.attemptsMade} in all)`
   const interruptions = job.interruptions === 0 ? '' : `, interrupted ${countText(job.interruptions, 'time')} in a row`
+  const atMostOnce = job.atMostOnce === true ? ' (atMostOnce)' : ''
+  const awaited = waitText(job)
+  const waitDetails = job.waitsFor ? ` since ${timeText(job.waitsFor.since)}, in the step '${job.waitsFor.step}'` : ''
   const facts = {
     id: job.id,
     name: job.name,
     state: `${job.state} since ${timeText(job.since)}`,
     stopping: job.stopReason === undefined ? undefined : `told to stop by a ${job.stopReason}, but its handler is still running`,
-    waits: job.waitsFor && `for ${waitText(job)} since ${timeText(job.waitsFor.since)}, in the step '${job.waitsFor.step}'`,
+    waits: awaited === undefined ? undefined : `for ${awaited}${waitDetails}`,
+    failed: job.failedStep === undefined ? undefined : `in the step '${job.failedStep}'`,
     unread: job.unreadMessages === undefined ? undefined : countText(job.unreadMessages, 'message'),
     parent: job.parent,
     children: childrenText(job),
+    cleans: job.cleanupOf === undefined ? undefined : `up after job ${job.cleanupOf}`,
+    restarts: job.restarts,
     added: timeText(job.addedAt),
     due: job.dueAt === undefined ? undefined : timeText(job.dueAt),
-    attempts: `${job.countedAttempts ?? job.attemptsMade}${limit}${total}${job.atMostOnce === true ? ' (atMostOnce)' : ''}${interruptions}`,
+    attempts: `${job.countedAttempts ?? job.attemptsMade}${limit}${total}${atMostOnce}${interruptions}`,
     session: job.session,
     client: job.worker?.name,
     priority: job.priority,
@@ -95,9 +105,10 @@ export function jobText(job: ListedJob): string {
 
   const value = (each: unknown): string[] => (each === undefined ? [] : displayValue(each, maxLength.value, 2).split('\n'))
   const sections = {
-    Data: mayHaveDroppedData(job) ? [droppedData] : value(job.data),
+    Data: mayHaveDroppedData(job) ? [job.isHistoryDropped === true ? 'None is kept.' : droppedData] : value(job.data),
     Progress: value(job.progress),
-    Steps: job.steps.map(stepText),
+    Steps: job.isHistoryDropped === true ? [droppedHistory] : job.steps.map(stepText),
+    'Clean-ups': (job.cleanups ?? []).map(({ step, id }) => `${shortened(step)}: ${id === undefined ? 'stored' : `job ${id}`}`),
     Result: value(job.result),
     'Failed attempts': job.failures.map(failureText),
     Error: errorChainOf(job.error).flatMap((each, depth) => `${depth > 0 ? 'Caused by ' : ''}${stackOf(each)}`.split('\n')),
@@ -111,6 +122,11 @@ export function jobText(job: ListedJob): string {
   ]
     .map((line) => `${escapeControls(line)}\n`)
     .join('')
+}
+
+/** A job for `--json`, in which only `isDataDropped` stands for dropped data. */
+export function jobJson(job: ListedJob): ListedJob {
+  return job.isDataDropped === true ? { ...job, data: undefined } : job
 }
 
 /**
@@ -160,6 +176,8 @@ export function queueLimitsText(settings: JobQueueSettings): string {
 }
 
 function stepText(step: ListedJob['steps'][number]): string {
+  if (step.outcome === 'timedOut') return `${shortened(step.name)}: timed out`
+
   const outcome = step.error
     ? `failed with ${titleOf(step.error).slice(0, maxLength.step)}`
     : displayValue(step.value, maxLength.step)

@@ -3,6 +3,7 @@ import { CopycatClient, DistributedJobQueue, UnrecoverableError, TcpTransport } 
 import { silentLogger } from '@copycat/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ExitCode, runCli } from '../src/index.ts'
+import { jobText } from '../src/job-texts.ts'
 import { FakeTerminal } from './fake-terminal.ts'
 import { openReplica } from './one-replica.ts'
 
@@ -36,6 +37,62 @@ describe('the commands for jobs', () => {
     expect(await run('jobs', 'show', '/sums', String(small!.id))).toContain('Data\n  NaN\n\nResult\n  {\n    "total": NaN\n')
     expect(await run('jobs', 'show', '/sums', String(large!.id))).toContain('drops data of more than 512 bytes')
     expect(await run('jobs', 'completed', '/sums')).toMatch(/\(not kept\) +\{"total":NaN\}/)
+
+    const shown: unknown = JSON.parse(await run('jobs', 'show', '/sums', String(large!.id), '--json'))
+    expect(shown).toHaveProperty('isDataDropped', true)
+    expect(shown).not.toHaveProperty('data')
+    expect(JSON.parse(await run('jobs', 'completed', '/sums', '--json'))).toHaveProperty(['jobs', 0], shown)
+  })
+
+  it('show the clean-ups of a failed job, and retry it only from a step', async () => {
+    const { replica, env, run, fail } = await openReplica()
+    const queue = await replica.create('/trips', DistributedJobQueue<string>)
+    let isFull = true
+    await queue.work({
+      async trip(job) {
+        for (const name of ['seat', 'room', 'car']) await job.addCleanup(`free ${name}`, { name: 'free', data: name })
+        await job.withdrawCleanup('free seat')
+        await job.step('book', () => (isFull ? Promise.reject(new UnrecoverableError('full')) : undefined))
+      },
+    })
+    const { id } = await queue.add('Oslo', { name: 'trip' })
+    await queue.result(id).catch(() => undefined)
+    const [trip, car, room] = [id, ...(await queue.get(id))!.cleanups!.map((cleanup) => cleanup.id)].map(String) as [
+      string,
+      string,
+      string,
+    ]
+    const refusal = async (...args: string[]): Promise<string> => {
+      const terminal = new FakeTerminal(env)
+      expect(await runCli(['jobs', ...args], terminal)).toBe(ExitCode.failed)
+      return terminal.output
+    }
+
+    const shown = await run('jobs', 'show', '/trips', trip)
+    expect(shown).toMatch(/^failed +in the step 'book'$/m)
+    expect(shown).toContain(`Clean-ups\n  free car: job ${car}\n  free room: job ${room}\n`)
+    expect(await run('jobs', 'show', '/trips', room)).toContain(
+      `waits     for the earlier clean-ups of job ${trip}\ncleans    up after job ${trip}\n`,
+    )
+    expect(await refusal('promote', '/trips', room)).toContain('starts when those before it have ended')
+    expect(await refusal('retry', '/trips', trip)).toMatch(/undoes its steps from 'free room' on\. .* --from STEP/)
+    expect(await fail('jobs', 'retry', '/trips', trip, '--from', 'free room')).toContain('has not completed')
+    expect(await runCli(['jobs', 'retry', '/trips', '--all', '--from', 'book'], new FakeTerminal(env))).toBe(ExitCode.usage)
+
+    isFull = false
+    await queue.work({ free: () => {} })
+    await queue.result(Number(room))
+    await queue.clean({ state: 'completed' })
+    expect(await refusal('retry', '/trips', trip)).toContain("from 'free room' on")
+    expect(await run('jobs', 'retry', '/trips', trip, '--from', 'free room')).toBe('Retried 1 job.\n')
+    await expect(queue.result(id)).resolves.toBeUndefined()
+  })
+
+  it('say that a history was dropped', async () => {
+    const { mails, ids } = await openFailed()
+    const job = (await mails.get(Number(ids.ada)))!
+
+    expect(jobText({ ...job, steps: [], isHistoryDropped: true })).toMatch(/^Steps\n {2}.* dropped the steps/m)
   })
 
   it('show what jobs wait for, and send a message', async () => {

@@ -44,14 +44,14 @@ let noticeTimer
 
 /**
  * @param {string} path
- * @param {Pick<JobRow, 'id' | 'state' | 'atMostOnce' | 'wait'> & { stopReason?: JobRow['stopReason'] }} job
+ * @param {Pick<JobRow, 'id' | 'state' | 'atMostOnce' | 'wait' | 'isHeld'> & { stopReason?: JobRow['stopReason'] }} job
  * @param {boolean} isAlone whether the job has the page to itself. A list offers a message only to jobs that wait for one.
  */
-export function jobButtons(path, { id, state, stopReason, atMostOnce, wait }, isAlone = false) {
+export function jobButtons(path, { id, state, stopReason, atMostOnce, wait, isHeld }, isAlone = false) {
   const takesMessage = isAlone ? actions[state].includes('cancel') : wait !== undefined && wait.encodedName !== ''
   const possible = [...(takesMessage ? ['send'] : []), ...actions[state]]
     .filter((action) => stopReason !== 'cancel' && action !== stopReason)
-    .filter((action) => action !== 'promote' || wait === undefined)
+    .filter((action) => action !== 'promote' || (wait === undefined && !isHeld))
   return possible.map((usual) => {
     const action = usual === 'requeue' && atMostOnce ? 'fail' : usual
     const { label } = words[action]

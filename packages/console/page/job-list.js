@@ -96,10 +96,12 @@ export function stoppingBadge({ stopReason }) {
  */
 function jobColumns(path, tab, state) {
   /** @param {JobRow} job */
-  const link = ({ id, name, group, encodedGroup, parent }) => [
+  const link = ({ id, name, group, encodedGroup, parent, cleanupOf }) => [
     h('a', { href: linkTo('job', { path, id: String(id) }) }, `#${id}`, name !== undefined && ` ${name}`),
     encodedGroup && detail('group ', h('a', { href: linkWith({ group: decodeURIComponent(encodedGroup) }) }, group)),
     parent !== undefined && detail('child of ', h('a', { href: linkTo('job', { path, id: String(parent) }) }, `#${parent}`)),
+    cleanupOf !== undefined
+      && detail('clean-up of ', h('a', { href: linkTo('job', { path, id: String(cleanupOf) }) }, `#${cleanupOf}`)),
   ]
   /** @param {JobRow} job */
   const summary = (job) => [
@@ -107,12 +109,13 @@ function jobColumns(path, tab, state) {
       ? h('span.clip', {}, stoppingBadge(job), workerOf(job, state))
       : job.error !== undefined && h('span.clip', {}, job.error),
     job.wait && h('span.clip', {}, `Waits for ${job.wait.text}, began ${relative(job.wait.since, state.now)}`),
+    job.isHeld && h('span.clip', {}, 'Waits for earlier clean-ups'),
     job.result !== undefined && h('code.clip', {}, job.result),
     job.data !== undefined && h('code.clip.quiet', {}, job.data),
     job.mayHaveDroppedData && h('span.clip.quiet', {}, 'Data over 512 bytes is not kept'),
   ]
   /** @param {JobRow} job */
-  const time = ({ since, wait, dueAt = wait ? undefined : since }) =>
+  const time = ({ since, wait, isHeld, dueAt = wait || isHeld ? undefined : since }) =>
     dueAt !== undefined && h('span', { title: dateAndClock(dueAt) }, relative(dueAt, state.now))
 
   return [

@@ -9,6 +9,8 @@ import { Latest } from './requests.js'
 const tones = { active: 'accent', retrying: 'warning', completed: 'good', failed: 'bad' }
 
 const droppedData = 'None is kept. The queue drops data of more than 512 bytes when a job is completed or cancelled.'
+const droppedHistory =
+  'The queue has needed the room, and dropped the steps and messages of this job, and data of over 512 bytes.'
 
 const requests = new Latest(element('job-view'))
 
@@ -47,16 +49,24 @@ function pageOf(path, job, state) {
   /** @type {Column<JobDetails['steps'][number]>[]} */
   const stepColumns = [
     { head: 'Step', style: 'name', cell: (step) => step.name },
-    { head: 'Stored value', style: 'grow', cell: ({ value }) => h('code', {}, String(value)) },
+    { head: 'Stored value', style: 'grow', cell: ({ value }) => h('code', {}, value) },
+  ]
+  /** @type {Column<NonNullable<JobDetails['cleanups']>[number]>[]} */
+  const cleanupColumns = [
+    { head: 'Step', style: 'name', cell: ({ step }) => step },
+    { head: 'Job', style: 'grow', cell: (cleanup) => jobLink(path, cleanup.id) ?? 'added if this job fails or is cancelled' },
   ]
   const cards = [
     errors.length > 0 && card(job.state === 'completed' ? 'Why the result was not kept' : 'Last error', errors.map(errorOf)),
     decodeFailure !== undefined && card('A value cannot be decoded here', h('pre', {}, decodeFailure)),
-    job.mayHaveDroppedData && card('Data', h('p.explanation', {}, droppedData)),
+    job.isHistoryDropped
+      ? card('History', h('p.explanation', {}, droppedHistory))
+      : job.mayHaveDroppedData && card('Data', h('p.explanation', {}, droppedData)),
     Object.entries({ Data: data, Result: result, Progress: progress }).map(
       ([head, text]) => text !== undefined && card(head, h('pre', {}, text)),
     ),
     steps.length > 0 && card('Finished steps', table(stepColumns, steps)),
+    job.cleanups && card('Clean-ups', table(cleanupColumns, job.cleanups)),
     failures.length > 0 && card('Failed attempts', table(failureColumns(state), failures.toReversed())),
   ]
   return [
@@ -70,6 +80,12 @@ function pageOf(path, job, state) {
  * @param {Content} content
  */
 const card = (title, content) => h('section.card', { 'aria-label': title }, h('h2', {}, title), content)
+
+/**
+ * @param {string} path
+ * @param {number | undefined} id
+ */
+const jobLink = (path, id) => (id === undefined ? undefined : h('a', { href: linkTo('job', { path, id: String(id) }) }, `#${id}`))
 
 /**
  * The error of an attempt, or one of its causes.
@@ -114,13 +130,16 @@ function detailsOf(path, job, state) {
     Added: time(job.addedAt),
     [job.state.charAt(0).toUpperCase() + job.state.slice(1)]: time(job.since),
     Due: time(job.dueAt),
-    'Waits for': job.wait && `${job.wait.text}, in the step '${job.wait.step}'`,
+    'Failed step': job.failedStep,
+    'Waits for': job.isHeld ? 'earlier clean-ups' : job.wait && `${job.wait.text}, in the step '${job.wait.step}'`,
     'Waits since': time(job.wait?.since),
     'Unread messages': job.unreadMessages && count(job.unreadMessages),
-    Parent: job.parent && h('a', { href: linkTo('job', { path, id: String(job.parent) }) }, `#${job.parent}`),
+    Parent: jobLink(path, job.parent),
     Children: job.children,
+    'Clean-up of': jobLink(path, job.cleanupOf),
+    Restarts: job.restarts && count(job.restarts),
     // JSON has no Infinity.
-    Attempts: `${count(job.countedAttempts ?? job.attemptsMade)}${job.maxAttempts === null ? '' : ` of ${count(job.maxAttempts)}`}`,
+    Attempts: count(job.countedAttempts ?? job.attemptsMade) + (job.maxAttempts === null ? '' : ` of ${count(job.maxAttempts)}`),
     'Attempts in all': job.countedAttempts === undefined ? undefined : count(job.attemptsMade),
     'Interrupted in a row': job.interruptions > 0 ? count(job.interruptions) : undefined,
     Worker: job.state === 'active' ? workerOf(job, state) : undefined,

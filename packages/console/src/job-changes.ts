@@ -1,5 +1,5 @@
-import type { DistributedJobQueue, JobState } from '@copycat/resources-jobs'
-import { obstacles, sentText, stopOutcome } from '@copycat/resources-jobs/internal'
+import type { DistributedJobQueue, JobInfo, JobState } from '@copycat/resources-jobs'
+import { obstacles, promoteRefusal, retryRefusal, sentText, stopOutcome } from '@copycat/resources-jobs/internal'
 import { checkInteger, ConfigurationError } from '@copycat/utils'
 import { parseExactJson } from '@copycat/utils/internal'
 import { configureGroup, scopeOf, setPaused } from './group-changes.ts'
@@ -19,6 +19,9 @@ const jobActions = {
   fail: { method: 'requeue', done: 'was stopped' },
   cancel: { method: 'cancel', done: 'was cancelled' },
 } as const
+
+/** The reasons for which the queue leaves a job unchanged, as far as the job shows them. */
+const exactRefusals: Partial<Record<string, typeof retryRefusal>> = { retry: retryRefusal, promote: promoteRefusal }
 
 /** The states in which each bulk action works. It changes the jobs of one, as a page shows them. */
 const bulkActions = {
@@ -77,8 +80,7 @@ async function changeOne(queue: DistributedJobQueue, parameters: RequestQuery): 
   const before = await queue.get(id)
   if (action === 'requeue' && before?.atMostOnce === true)
     return [`Job ${id} was not changed. It is atMostOnce, so it would fail instead of running again.`]
-  if (!(await queue[method](id)))
-    return [`Job ${id} was not changed. Its state has changed since, or another job now has its key.`]
+  if (!(await queue[method](id))) return [refusalText(id, method, before)]
 
   const outcome = method === 'cancel' || method === 'requeue' ? stopOutcome(method, await queue.get(id)) : undefined
   const willRun = action === 'retry' || action === 'promote' || action === 'requeue'
@@ -86,9 +88,17 @@ async function changeOne(queue: DistributedJobQueue, parameters: RequestQuery): 
   return [outcome ?? `Job ${id} ${done}.`, ...notes]
 }
 
+function refusalText(id: number, method: string, job: JobInfo<unknown, unknown> | undefined): string {
+  const reason = job && exactRefusals[method]?.(job)
+  return reason === undefined
+    ? `Job ${id} was not changed. Its state has changed since, or another job now has its key.`
+    : `Job ${id} was not changed: ${reason}.`
+}
+
 async function send(queue: DistributedJobQueue, parameters: RequestQuery): Promise<string[]> {
   const id = parameters.number('id')
-  const { isNew } = await queue.send(id, parameters.text('name'), messageValueOf(parameters))
+  const step = parameters.optionalText('step')
+  const { isNew } = await queue.send(id, parameters.text('name'), messageValueOf(parameters), { step })
 
   // The message is stored, and must not be reported as failed.
   const job = await queue.get(id).catch(() => undefined)

@@ -1,5 +1,13 @@
 import type { JobGroup, JobInfo, ScheduleInfo } from '@copycat/resources-jobs'
-import { childrenText, errorChainOf, framesOf, mayHaveDroppedData, titleOf, waitText } from '@copycat/resources-jobs/internal'
+import {
+  childrenText,
+  errorChainOf,
+  framesOf,
+  isHeldCleanup,
+  mayHaveDroppedData,
+  titleOf,
+  waitText,
+} from '@copycat/resources-jobs/internal'
 import { displayValue } from '@copycat/utils'
 import { escapeControls } from '@copycat/utils/internal'
 import { line, lines, shortName, wholeLine, wholeName } from './printable.ts'
@@ -22,6 +30,9 @@ interface JobLabels {
     | undefined
   readonly parent: number | undefined
   readonly children: string | undefined
+  readonly cleanupOf: number | undefined
+  /** Whether the job is a clean-up that waits for those before it. */
+  readonly isHeld: boolean
 }
 
 /** A job in a list. */
@@ -34,7 +45,8 @@ export interface JobRow extends JobLabels, Pick<AnyJob, 'id' | 'state' | 'since'
 
 /** A job on its own page. */
 export interface JobDetails
-  extends JobLabels, Omit<AnyJob, 'error' | 'schedule' | 'decodeFailure' | 'waitsFor' | keyof JobLabels> {
+  extends JobLabels, Omit<AnyJob, 'error' | 'schedule' | 'decodeFailure' | 'waitsFor' | 'steps' | 'messages' | keyof JobLabels> {
+  readonly steps: readonly { readonly name: string; readonly value: string }[]
   readonly data: string | undefined
   readonly result: string | undefined
   readonly progress: string | undefined
@@ -57,7 +69,7 @@ export interface GroupRow extends Omit<JobGroup, 'concurrency'> {
 const maxLength = { row: 300, step: 2_000, page: 20_000 } as const
 
 export function jobRow(job: AnyJob): JobRow {
-  const { id, state, since, attemptsMade, dueAt, session, stopReason, error, data, result, decodeFailure } = job
+  const { id, state, since, attemptsMade, dueAt, session, stopReason, error, result, decodeFailure } = job
   return {
     id,
     state,
@@ -68,13 +80,13 @@ export function jobRow(job: AnyJob): JobRow {
     stopReason,
     ...labelsOf(job, shortName),
     error: ifPresent(error, (present) => line(titleOf(present))),
-    data: ifPresent(data, valueLine) ?? ifPresent(decodeFailure, () => 'cannot be decoded here'),
+    data: ifPresent(keptDataOf(job), valueLine) ?? ifPresent(decodeFailure, () => 'cannot be decoded here'),
     result: ifPresent(result, valueLine),
   }
 }
 
 export function jobDetails(whole: AnyJob): JobDetails {
-  const { error, decodeFailure, waitsFor: _waitsFor, ...job } = whole
+  const { error, decodeFailure, waitsFor: _waitsFor, messages: _messages, ...job } = whole
   const block = (value: unknown): string => lines(displayValue(value, maxLength.page, 2))
   return {
     ...job,
@@ -82,13 +94,15 @@ export function jobDetails(whole: AnyJob): JobDetails {
     key: ifPresent(job.key, wholeName),
     traceContext: ifPresent(job.traceContext, wholeLine),
     schedule: ifPresent(job.schedule?.name, wholeName),
-    data: ifPresent(job.data, block),
+    data: ifPresent(keptDataOf(whole), block),
     result: ifPresent(job.result, block),
     progress: ifPresent(job.progress, block),
     steps: job.steps.map(({ name, value, error }) => ({
       name: shortName(name),
       value: error ? `failed with ${line(titleOf(error))}` : escapeControls(displayValue(value, maxLength.step)),
     })),
+    ...(job.failedStep !== undefined && { failedStep: wholeName(job.failedStep) }),
+    ...(job.cleanups && { cleanups: job.cleanups.map(({ step, id }) => ({ step: shortName(step), id })) }),
     failures: job.failures.map((failure) => ({ ...failure, error: wholeLine(failure.error) })),
     errors: errorChainOf(error).map((each) => ({
       title: lines(titleOf(each)),
@@ -128,7 +142,13 @@ function labelsOf(job: AnyJob, format: (text: string) => string): JobLabels {
     },
     parent: job.parent,
     children: childrenText(job),
+    cleanupOf: job.cleanupOf,
+    isHeld: isHeldCleanup(job),
   }
+}
+
+function keptDataOf({ data, isDataDropped = false }: AnyJob): unknown {
+  return isDataDropped ? undefined : data
 }
 
 function valueLine(value: unknown): string {

@@ -84,8 +84,31 @@ it('shows what a job waits for, and sends it a message', async () => {
   await expectStatus(change('send&name=approve%1B&value=ada', id), 400)
   await expectStatus(change('send&name=approve%1B&value=[1234567890123456789]', id), 400)
   await expectStatus(change('send&name=approve%1B', ids.short), 409)
+  for (const status of [200, 409]) await expectStatus(change('send&name=approve%1B&step=later', id), status)
   expect(await textOf(change('send&name=approve%1B&value="ada"', id))).toContain(`Sent the message to job ${id}.`)
   expect(await mails.result(id)).toBe('ada')
+})
+
+it('shows the clean-ups of a failed job, and says why they keep it from being retried', async () => {
+  const { mails, get, change } = await open()
+  await mails.work({
+    async trip(job) {
+      for (const name of ['room', 'car']) await job.addCleanup(`free\n${name}`, { name: 'free', data: name })
+      await mails.send(job.id, 'unread', 1n)
+      await job.step('book\n', () => Promise.reject(new UnrecoverableError('full')))
+    },
+  })
+  const { id } = await mails.add('Oslo', { name: 'trip' })
+  await mails.result(id).catch(() => undefined)
+  const [car, room] = (await mails.get(id))!.cleanups!.map((cleanup) => cleanup.id)
+
+  expect(await get(`job?path=/mails&id=${id}`)).toMatchObject({
+    failedStep: 'book↵',
+    cleanups: [{ step: 'free↵car', id: car }, { id: room }],
+  })
+  expect(await get('jobs?path=/mails&state=delayed')).toMatchObject({ items: [{ id: room, cleanupOf: id, isHeld: true }] })
+  expect(await textOf(change('promote', room))).toContain('starts when those before it have ended')
+  expect(await textOf(change('retry', id))).toMatch(/its clean-up was added.* --from STEP/)
 })
 
 it('lists failed jobs with their errors, and shortens long data', async () => {
@@ -200,8 +223,10 @@ it('shows line breaks, NaN, and that large data was dropped', async () => {
   await mails.result(id)
   const shown = { name: 'one↵two', result: 'NaN', mayHaveDroppedData: true }
 
-  expect(await get(`job?path=/mails&id=${id}`)).toMatchObject(shown)
-  expect(await get('jobs?path=/mails&state=completed')).toMatchObject({ items: [shown] })
+  const details = await get(`job?path=/mails&id=${id}`)
+  const list = await get('jobs?path=/mails&state=completed')
+  expect([details, list]).toMatchObject([{ ...shown, isDataDropped: true }, { items: [shown] }])
+  expect(JSON.stringify([details, list])).not.toContain('"data"')
 })
 
 it('says that a hung job was only told to stop', async () => {

@@ -349,8 +349,8 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
 
   /**
    * Retries the failed jobs that match, and returns how many. It makes multiple calls, and skips jobs that fail in the meantime.
-   * It also skips a child whose parent has acted on its failure, which only {@link retry} runs again. If it rejects, some jobs
-   * may already have been retried.
+   * It also skips a child whose parent has acted on its failure, and a job whose clean-up was added. Only {@link retry} runs
+   * those again. If it rejects, some jobs may already have been retried.
    * @param options apply to each of its calls.
    * @throws (rejects) {ConfigurationError} also for a field that is `undefined`, as {@link clean} does.
    */
@@ -360,7 +360,7 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
 
   /**
    * Ends a job's delay, backoff, snooze or sleep, as if its time had come. A job that blocks an ordered group stays first in it.
-   * Returns false if the job is neither `delayed` nor `retrying`, or waits for a message or for its children.
+   * Returns false if the job is neither `delayed` nor `retrying`, or waits for a message, its children or earlier clean-ups.
    */
   async promote(id: number, options?: CallOptions): Promise<boolean> {
     checkOptions(options, callRules, 'promote(options)')
@@ -540,8 +540,8 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
 
     checkState('state', state)
     const hasFinished = state === 'completed' || state === 'failed' || state === 'cancelled'
-    const commands = hasFinished ? { bulk: RemoveJobs, single: Remove } : { bulk: CancelJobs, single: Cancel }
-    return this.bulkChange([state!], filter, commands, options)
+    if (hasFinished) return this.bulkChange([state], filter, { bulk: RemoveJobs, single: Remove }, options)
+    return this.bulkChange([state!], filter, { bulk: CancelJobs, single: Cancel, skips: 'cleanups' }, options)
   }
 
   /** Reads a large result, which the queue holds until `request` is withdrawn. */

@@ -4,6 +4,7 @@
 export { errorChainOf, framesOf, mayHaveDroppedData, titleOf } from './job-search.ts'
 
 // They also check actions, and report their effects, in the same way.
+export { isHeldCleanup, promoteRefusal, retryRefusal } from './operator/cleanup-texts.ts'
 export { hasSwitchedTo, obstacles, orderedGroupsText, queueLimitsOf, stopOutcome, untilStopped } from './operator/effects.ts'
 export { findGroup, groupsFrom, hasJobs, noJobsText, similarGroups } from './operator/group-lookup.ts'
 export { visibleName } from './operator/visible-name.ts'

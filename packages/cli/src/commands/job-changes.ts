@@ -1,5 +1,5 @@
 import type { DistributedJobQueue, JobFilter, JobInfo, JobState } from '@copycat/resources-jobs'
-import { stopOutcome, untilStopped, visibleName } from '@copycat/resources-jobs/internal'
+import { promoteRefusal, retryRefusal, stopOutcome, untilStopped, visibleName } from '@copycat/resources-jobs/internal'
 import { Argument, type Command, Option } from 'commander'
 import { parseDuration, parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
@@ -12,6 +12,7 @@ interface ChangeOptions extends JobFilter {
   readonly state?: JobState
   readonly all?: boolean
   readonly force?: boolean
+  readonly from?: string
 }
 
 /** A subcommand that changes jobs: the queue method that it calls, and its help and result messages. */
@@ -21,6 +22,8 @@ interface Change {
   readonly done: string
   /** The reason to print when the queue leaves a job unchanged. */
   readonly refusal: string
+  /** A more exact reason, if the job shows one. */
+  readonly refusalOf?: (job: JobInfo<unknown, unknown>) => string | undefined
   /** The method for `--all`, and the jobs that it changes. */
   readonly bulk?: { readonly method: 'retryAll' | 'promoteAll'; readonly jobs: string }
 }
@@ -31,6 +34,7 @@ const changes: readonly Change[] = [
     description: 'Requeues failed jobs and resets their attempt counts.',
     done: 'Retried',
     refusal: 'it is not a failed job, or another job now has its key',
+    refusalOf: retryRefusal,
     bulk: { method: 'retryAll', jobs: 'failed' },
   },
   {
@@ -38,6 +42,7 @@ const changes: readonly Change[] = [
     description: 'Ends the delay, backoff or sleep of jobs, as if their time had come.',
     done: 'Promoted',
     refusal: 'it is neither delayed nor retrying, or it waits for a message or its children',
+    refusalOf: promoteRefusal,
     bulk: { method: 'promoteAll', jobs: 'delayed and retrying' },
   },
   {
@@ -84,20 +89,22 @@ function addChange(jobs: Command, cli: Cli, change: Change): void {
         'retrying',
       ]),
     )
+  if (method === 'retry') command.option('--from <step>', 'forget this step and the later ones, so that they run again')
   if (method === 'requeue') command.option('--force', 'also stop jobs that are atMostOnce, which makes them fail')
 
-  command.action(async (path: string, ids: number[], { all = false, force = false, ...filter }: ChangeOptions) => {
+  command.action(async (path: string, ids: number[], { all = false, force = false, from, ...filter }: ChangeOptions) => {
     const hasIds = ids.length > 0
     if (all === hasIds) throw new CommandFailure(`Specify one or more job ids${canBeAll ? ', or --all' : ''}.`, ExitCode.usage)
 
     const [option] = Object.keys(filter)
     if (!all && option !== undefined) throw new CommandFailure(`--${option} requires --all.`, ExitCode.usage)
+    if (from !== undefined && ids.length !== 1) throw new CommandFailure('--from requires exactly one job id.', ExitCode.usage)
 
     await useQueue(cli, path, async (queue) => {
       if (all) return changeAll(cli, queue, change, filter)
 
       if (method === 'requeue' && !force) await checkRequeue(cli, queue, ids)
-      return changeEach(cli, queue, change, [...new Set(ids)])
+      return changeEach(cli, queue, change, [...new Set(ids)], from)
     })
   })
 }
@@ -125,7 +132,13 @@ async function checkRequeue(cli: Cli, queue: DistributedJobQueue, ids: readonly 
   )
 }
 
-async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, ids: readonly number[]): Promise<void> {
+async function changeEach(
+  cli: Cli,
+  queue: DistributedJobQueue,
+  change: Change,
+  ids: readonly number[],
+  from: string | undefined,
+): Promise<void> {
   const { method, done, refusal } = change
   const changed: number[] = []
   const unchanged: number[] = []
@@ -133,7 +146,7 @@ async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, 
   try {
     for (let index = 0; index < ids.length; index += batchSize) {
       const calls = ids.slice(index, index + batchSize).map(async (id) => {
-        const isChanged = await queue[method](id)
+        const isChanged = await (from === undefined ? queue[method](id) : queue.retry(id, { from }))
         if (isChanged) changed.push(id)
         else unchanged.push(id)
       })
@@ -146,7 +159,9 @@ async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, 
 
   const jobs = method === 'remove' ? [] : await cli.change('the jobs', readJobs(queue, changed))
   const outcomes = method === 'cancel' || method === 'requeue' ? jobs.flatMap((job) => stopOutcome(method, job) ?? []) : []
-  const lines = [...unchanged.map((id) => `Job ${id} was not changed: ${refusal}.`), ...outcomes]
+  // With `from`, a clean-up is no reason, or the call would have rejected.
+  const reasons = from === undefined ? await exactRefusals(cli, queue, change, unchanged) : undefined
+  const lines = [...unchanged.map((id) => `Job ${id} was not changed: ${reasons?.get(id) ?? refusal}.`), ...outcomes]
   if (outcomes.length === 0 || changed.length > outcomes.length)
     lines.push(`${done} ${countText(changed.length - outcomes.length, 'job')}.`)
 
@@ -156,6 +171,18 @@ async function changeEach(cli: Cli, queue: DistributedJobQueue, change: Change, 
 
   const groups = jobs.flatMap(({ group }) => group ?? [])
   if (method !== 'cancel' && jobs.length > 0) await noteObstacles(cli, queue, groups)
+}
+
+async function exactRefusals(
+  cli: Cli,
+  queue: DistributedJobQueue,
+  { refusalOf }: Change,
+  ids: readonly number[],
+): Promise<Map<number, string | undefined>> {
+  if (refusalOf === undefined) return new Map()
+
+  const jobs = await cli.change('the jobs', readJobs(queue, ids))
+  return new Map(jobs.map((job) => [job.id, refusalOf(job)]))
 }
 
 async function readJobs(queue: DistributedJobQueue, ids: readonly number[]): Promise<JobInfo<unknown, unknown>[]> {
@@ -170,7 +197,7 @@ async function readJobs(queue: DistributedJobQueue, ids: readonly number[]): Pro
 function addClean(jobs: Command, cli: Cli, states: readonly string[]): void {
   const command = jobs
     .command('clean <path>')
-    .description('Removes all jobs in a state that match the options. Jobs that have not finished are cancelled instead.')
+    .description('Removes all jobs in a state that match the options. Unfinished jobs are cancelled instead, except clean-ups.')
     .addArgument(new Argument('<state>', 'the state of the jobs').choices(states))
 
   addFilterOptions(command)

@@ -6,7 +6,7 @@ import type { Command } from 'commander'
 import { parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
 import { CommandFailure } from '../failure.ts'
-import { jobsText, jobText, type ListedJob, schedulesText } from '../job-texts.ts'
+import { jobJson, jobsText, jobText, type ListedJob, schedulesText } from '../job-texts.ts'
 import { addJobChanges } from './job-changes.ts'
 import { addJobGroups, noteUnknownGroup, untilResumed, useQueue } from './job-groups.ts'
 import { addJobMessages } from './job-messages.ts'
@@ -18,6 +18,7 @@ Examples:
   copycat jobs show /mails 4711
   copycat jobs retry /mails 4711 4712
   copycat jobs retry /mails --all --name receipt
+  copycat jobs retry /orders 4715 --from charge
   copycat jobs requeue /mails 4713
   copycat jobs send /refunds 4714 approve '{"by":"ada"}'
   copycat jobs clean /mails failed --age 7d
@@ -38,7 +39,7 @@ const lists: Readonly<Record<JobState, string>> = {
   retrying: 'Lists the jobs that are waiting for another attempt, with their last errors.',
   active: 'Lists the running jobs, with the worker and start time of each.',
   waiting: 'Lists the jobs that are waiting for a worker.',
-  delayed: 'Lists the jobs that are waiting for their start time, a message or their children, or are snoozed or asleep.',
+  delayed: 'Lists the jobs that are waiting for their start time, a message or other jobs, or are snoozed or asleep.',
   completed: 'Lists the completed jobs that the queue has kept, with their results.',
   cancelled: 'Lists the cancelled jobs that the queue has kept.',
 }
@@ -71,7 +72,7 @@ export function addJobs(program: Command, cli: Cli): void {
       if (job === undefined) throw new CommandFailure(`${path} has no job ${id}. It may have finished and been removed.`)
 
       const [found] = await withWorkers(cli, [job])
-      cli.print(found, jobText(found!))
+      cli.print(jobJson(found!), jobText(found!))
     })
 
   jobs
@@ -111,7 +112,7 @@ function addList(jobs: Command, cli: Cli, state: JobState | 'all'): void {
       const verb = options.search === undefined ? 'are' : 'may be'
       const more = next === undefined ? '' : `There ${verb} more: add --after ${next}\n`
       const isPaused = paused !== ''
-      cli.print({ jobs: found, next, ...(isPaused && { isPaused }) }, `${jobsText(state, found)}${more}${paused}`)
+      cli.print({ jobs: found.map(jobJson), next, ...(isPaused && { isPaused }) }, `${jobsText(state, found)}${more}${paused}`)
     })
 }
 

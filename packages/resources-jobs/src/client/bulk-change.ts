@@ -10,8 +10,12 @@ const pageLength = 250
 /** Changes some or all of the jobs, beginning with the first, and says for each of those whether it did. */
 type Change = (selectors: readonly JobSelector[]) => Promise<readonly boolean[]>
 
-/** The delayed jobs that wait for a message or for children, or the failed children that their parents have gone on without. */
-export type Skipped = 'waits' | 'writtenOff'
+/**
+ * - `waits`: the delayed jobs that wait for a message, for children or for earlier clean-ups.
+ * - `writtenOff`: the failed jobs that were cleaned up after, or that their parents have gone on without.
+ * - `cleanups`: the jobs that clean up after another.
+ */
+export type Skipped = 'waits' | 'writtenOff' | 'cleanups'
 
 /**
  * Changes the jobs in some states that match a filter, page by page. It stops at the jobs that were last at the start, so it also
@@ -36,7 +40,7 @@ export class BulkChange implements JobBulkChange {
     const { name = '', group = '' } = this.filter
     const extents = await this.currentExtents()
     const isFiltered = name !== '' || extents[0]!.enteredBy !== 0 || !this.reader.canCount(group)
-    if (isFiltered || (this.skips === 'writtenOff' && (await this.reader.mayHaveWrittenOff())))
+    if (isFiltered || (this.skips !== undefined && (await this.reader.mayHaveSkipped())))
       return { count: await this.forEachPage(extents, (selectors) => Promise.resolve(selectors.map(() => true))), extents }
 
     const counts = await this.reader.counts(group)
@@ -49,8 +53,10 @@ export class BulkChange implements JobBulkChange {
     return this.forEachPage(extents ?? (await this.currentExtents()), this.change)
   }
 
-  private isSkipped({ wait, isWrittenOff = false }: LinkedJob): boolean {
-    return this.skips === 'waits' ? wait !== undefined : this.skips === 'writtenOff' && isWrittenOff
+  private isSkipped({ job, wait, story, isWrittenOff = false }: LinkedJob): boolean {
+    const isCleanup = story !== undefined && story.cleanupOf !== 0
+    if (this.skips === 'waits') return wait !== undefined || (isCleanup && job.state === 'delayed' && job.due === 0)
+    return this.skips === 'cleanups' ? isCleanup : this.skips === 'writtenOff' && isWrittenOff
   }
 
   private currentExtents(): Promise<JobExtent[]> {

@@ -61,8 +61,8 @@ export class JobReader {
     return { last: jobs[0] === undefined ? next : cursorOf(jobs[0].job, list), timeOfDay }
   }
 
-  /** Whether a bulk retry may skip some failed jobs. */
-  async mayHaveWrittenOff(): Promise<boolean> {
+  /** Whether a bulk change may skip some jobs that the counts don't tell apart. */
+  async mayHaveSkipped(): Promise<boolean> {
     const request = { ...lastJob, state: 'failed' as const }
     const view = await this.read(ViewJobs, request, () => Promise.resolve(undefined))
     return view?.hasChildren === true

@@ -65,7 +65,7 @@ export const ViewJob: View<JobSelector, LinkedJob | undefined> = defineView(
 /** A page of jobs, and the cluster's time of day. */
 export interface JobsView extends FoundJobs<LinkedJob> {
   readonly timeOfDay: number
-  /** True if a bulk retry may skip some jobs, because they are children or were cleaned up after. */
+  /** True if a bulk change may skip some jobs, because the queue has children or clean-ups. */
   readonly hasChildren?: boolean | undefined
 }
 

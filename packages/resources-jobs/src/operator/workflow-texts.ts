@@ -1,4 +1,5 @@
 import type { JobInfo } from '../job-types.ts'
+import { isHeldCleanup } from './cleanup-texts.ts'
 import { visibleName } from './visible-name.ts'
 
 type AnyJob = JobInfo<unknown, unknown>
@@ -7,7 +8,9 @@ type AnyJob = JobInfo<unknown, unknown>
 const maxNameLength = 100
 
 /** What a job waits for, such as `the message 'approve' or 'reject'`. */
-export function waitText({ waitsFor, children }: AnyJob): string | undefined {
+export function waitText(job: AnyJob): string | undefined {
+  const { waitsFor, children } = job
+  if (isHeldCleanup(job)) return `the earlier clean-ups of job ${job.cleanupOf}`
   if (waitsFor === undefined) return undefined
   if (waitsFor.kind === 'children') return `${children?.unfinished} of ${children?.total} children`
 

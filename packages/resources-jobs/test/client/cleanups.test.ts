@@ -142,6 +142,15 @@ describe('clean-ups', () => {
 })
 
 describe('a job whose clean-ups were added', () => {
+  it('has none counted by the preview of a bulk change that would spare them', async () => {
+    const { queue } = await book(giveUp, {}, 'stuck')
+    await queue.add('later', { delay: 60_000 })
+
+    for (const method of ['promoteAll', 'clean'] as const)
+      expect(await queue['~bulkChange'](method, { state: 'delayed' }).preview()).toMatchObject({ count: 1 })
+    expect(await queue.counts()).toMatchObject({ delayed: 3 })
+  })
+
   it('is retried only from the first of them', async () => {
     let hasCar = false
     const { queue, id, log, job } = await book(() => hasCar || giveUp())

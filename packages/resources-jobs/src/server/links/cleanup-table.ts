@@ -28,11 +28,6 @@ export class CleanupTable {
     return this.stored.size + this.added.size + this.undone.size === 0
   }
 
-  /** Whether any failed job has been cleaned up after. */
-  get hasUndone(): boolean {
-    return this.undone.size > 0
-  }
-
   /** In the order in which they were stored. */
   *storedBy(origin: number): Generator<StoredCleanup & { readonly number: number }, void, undefined> {
     for (const { key, subkey, value } of this.stored.entries(origin)) {

@@ -21,7 +21,7 @@ export function registerViews(state: QueueState, schedules: Schedules): void {
   register(ViewJobs, (request, timeOfDay) => ({
     ...findJobs(state, request),
     timeOfDay,
-    hasChildren: state.families.hasChildren || state.cleanups.hasUndone,
+    hasChildren: state.families.hasChildren || !state.cleanups.isEmpty,
   }))
   register(ViewCounts, ({ group }, timeOfDay) => countsIn(state, group, timeOfDay))
   register(ViewGroups, (request, timeOfDay) => findGroups(state, request, timeOfDay))
