@@ -122,6 +122,29 @@ describe('a parent that has failed because of a child', () => {
 })
 
 describe('a bulk retry skips the failed jobs below a parent that', () => {
+  it('was interrupted, and has then failed in the middle of a rollback', async () => {
+    const { shop, queue } = await openShop()
+    let isInterrupted = false
+    const handle = async (job: Job<string>): Promise<unknown> => {
+      if (job.data === 'child') return giveUp(job)
+      await job.addChildren('add', [{ data: 'child' }])
+      await job.waitForChildren('wait')
+      if (isInterrupted) return job.step('roll back', () => Promise.reject(new Error('halfway')))
+      return new Promise((resolve) => job.signal.addEventListener('abort', resolve))
+    }
+    const worker = await queue.work(handle)
+    const { id } = await queue.add('root', { backoff: { delay: 9_000 } })
+    await shop.pass(1)
+
+    isInterrupted = true
+    await Promise.all([worker.close({ timeout: 100 }), shop.pass(60)])
+    expect(await queue.get(id)).toMatchObject({ interruptions: 1 })
+    await queue.work(handle)
+    for (const millis of [1, 1]) await shop.pass(millis)
+
+    expect({ state: (await queue.get(id))?.state, retried: await queue.retryAll() }).toEqual({ state: 'retrying', retried: 0 })
+  })
+
   it.each<[string, Reaction]>([
     ['has failed in the middle of a rollback', (job) => job.step('roll back', () => Promise.reject(new Error('halfway')))],
     ['has completed', () => 'never mind'],

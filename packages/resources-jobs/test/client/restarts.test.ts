@@ -72,6 +72,44 @@ describe('a restart', () => {
     expect(await queue.counts()).toMatchObject({ delayed: 1 })
   })
 
+  it('lets a bulk retry run a child that it has left behind, whatever the next run learns of its own', async () => {
+    const { shop, queue, job } = await start(async (job) => {
+      if (job.name === 'child') return job.data === 'again' ? 'done' : Promise.reject(new UnrecoverableError('too late'))
+      await job.addChildren('add', [
+        { name: 'child', data: job.data === 'root' ? 'left' : 'again', delay: job.data === 'root' ? day : 0 },
+      ])
+      return job.data === 'root' ? job.restart('again') : (await job.waitForChildren('end')).completed
+    })
+    expect(await job()).toMatchObject({ result: 1 })
+
+    await shop.pass(day + 1_000)
+    await job()
+
+    expect(await queue.retryAll()).toBe(1)
+  })
+
+  it("knows the group of the next run's child, although it awaits the result of one that it has left behind", async () => {
+    const { shop, queue, job } = await start(
+      async (job) => {
+        if (job.name === 'child') return 'done'
+        await job.addChildren('add', [{ name: 'child', data: 'child', key: job.data, delay: 5_000 }])
+        if (job.data === 'root') return job.restart('again')
+
+        await job.step('ask', () => void queue.result({ key: 'root' }))
+        await job.sleep('pause', 1_000)
+        return waitToGo(job)
+      },
+      { group: 'g' },
+    )
+    await queue.configure({ groupConcurrency: 1 })
+    await job()
+
+    await queue.configure({ orderedGroups: true })
+    for (const millis of [1_000, 5_000]) await shop.pass(millis).then(() => job())
+
+    expect(await job()).toMatchObject({ children: { total: 1, completed: 1 } })
+  })
+
   it('loses against a cancel', async () => {
     const end = Promise.withResolvers<void>()
     const { queue, id, job, calls } = await start((job) => end.promise.then(() => job.restart('again')))

@@ -22,6 +22,14 @@ const serializer = /* @__PURE__ */ new Serializer()
 
 /** The parent's latest wait for children, unless it has acted on it. */
 export function openWaitOf(state: QueueState, parent: JobRecord): LastWait | undefined {
+  const wait = unfollowedWaitOf(state, parent)
+
+  // An interrupted attempt may have been in the middle of the next step.
+  return wait !== undefined && parent.interruptions > 0 && state.jobs.steps.countOf(parent) > wait.position ? undefined : wait
+}
+
+/** The parent's latest wait for children, unless it is closed or a later step is stored. */
+function unfollowedWaitOf(state: QueueState, parent: JobRecord): LastWait | undefined {
   const { jobs, families } = state
   const family = families.of(parent.id)
   if (family.isReleased || !state.has('mendedChildren')) return undefined
@@ -29,14 +37,12 @@ export function openWaitOf(state: QueueState, parent: JobRecord): LastWait | und
   const wait = family.lastWait ?? unrecordedWaitOf(state, parent, family.sealed)
   if (wait === undefined || wait.isClosed || state.cleanups.undoneOf(parent.id) !== undefined) return undefined
 
-  // An interrupted attempt may have been in the middle of the next step.
-  const count = jobs.steps.countOf(parent)
-  return count > wait.position + (parent.interruptions > 0 ? 0 : 1) ? undefined : wait
+  return jobs.steps.countOf(parent) > wait.position + 1 ? undefined : wait
 }
 
 /** Called when a step of a job has failed, or when it begins a wait for a message. */
 export function closeOpenWait(state: QueueState, job: JobRecord): void {
-  const wait = state.families.has(job.id) ? openWaitOf(state, job) : undefined
+  const wait = state.families.has(job.id) ? unfollowedWaitOf(state, job) : undefined
   const isOver = wait !== undefined && state.jobs.steps.countOf(job) > wait.position
   if (isOver) state.families.update(job.id, { lastWait: { ...wait, isClosed: true } })
 }

@@ -142,7 +142,9 @@ export class Families {
     const child = this.childAt(parentage, id)
     const horizon = this.sweeps.get(parent)?.writesOff
     if (horizon !== undefined && child !== undefined) return isWithin(horizon, index, child)
-    return family.isReleased && index < family.sealed
+
+    // A wait from revision 4 on may belong to a later run of the parent, and has left its marks.
+    return family.isReleased && family.lastWait === undefined && index < family.sealed
   }
 
   /** Whether a wait for children has a timeout, or has had one that its parent may still replay. Looks at every parent. */

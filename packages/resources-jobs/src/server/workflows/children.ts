@@ -113,7 +113,8 @@ export class Children {
     if (!isAwaitedByParent || child.token !== 0 || groupLimits.concurrencyOf(child.spec.group) === unlimited) return false
 
     move(this.state, { ...child, spec: { ...child.spec, group: '' }, position: 0, place: 0 }, child.state, logEntry, child.due)
-    families.updateChild(parentage, { group: '' })
+    // After a restart, another child may have its index.
+    if (families.linkOf(id) !== undefined) families.updateChild(parentage, { group: '' })
     families.updateParentage(id, { inheritsGroup: false })
     return true
   }
