@@ -127,9 +127,9 @@ export const jobAttempts: readonly Mutant[] = [
     profile: ['jobs'],
     edits: [
       {
-        file: attempt,
-        replace: 'if (this.steps === undefined) return this.sendReport(report)',
-        by: "return Promise.resolve(this.steps?.store.saving).then(() => this.host.queue.submit(finishOf(report))).catch(() => 'stale')",
+        file: 'resources-jobs/src/client/reports.ts',
+        replace: 'queue.submitWithRetry(command, hasResult || restart !== undefined)',
+        by: "queue.submit(command).catch(() => 'stale' as const)",
       },
     ],
   },

@@ -19,7 +19,7 @@ export function hasChildIn({ jobs }: ModelState, { children }: ModelJob, group: 
 /** The job's latest wait for children, unless it has gone on to another step or wait. */
 export function openWaitOf(state: ModelState, job: ModelJob): ChildWait | undefined {
   const { childWait: wait, steps, interruptions } = job
-  if (wait === undefined || wait.isClosed || isReleased(job) || !state.has('mendedChildren')) return undefined
+  if (wait === undefined || wait.isClosed || isReleased(job) || isUndone(job) || !state.has('mendedChildren')) return undefined
 
   // Of a wait from before revision 4, the queue knows only the step.
   if (steps.size <= wait.position) return wait.isOld ? undefined : wait
@@ -30,6 +30,7 @@ export function openWaitOf(state: ModelState, job: ModelJob): ChildWait | undefi
 
 /** Whether a parent has acted on a child's outcome, or is in the attempt that has learnt it. */
 export function hasActedOn(state: ModelState, parent: ModelJob, { toldBy }: ModelChild): boolean {
+  if (isUndone(parent)) return true
   if (toldBy === undefined) return false
   if (toldBy !== openWaitOf(state, parent)) return true
   return parent.state === 'active' && parent.attempt!.token === toldBy.token && !toldBy.isParentRetried
@@ -83,6 +84,11 @@ export function waitsForItself(state: ModelState, start: ModelJob): boolean {
 
 export function isReleased({ state }: ModelJob): boolean {
   return state === 'completed' || state === 'cancelled'
+}
+
+/** Whether a job has failed, and its clean-ups were added. */
+export function isUndone({ state, firstUndone }: ModelJob): boolean {
+  return state === 'failed' && firstUndone !== undefined
 }
 
 function isBeingCancelled({ state, attempt }: ModelJob): boolean {

@@ -25,7 +25,11 @@ export function rewind(state: ModelState, job: ModelJob, step: string): boolean 
   const first = steps.has(step) ? [...steps.keys()].indexOf(step) : steps.size
   const isCleaningUp = cleanups.some(({ id, state: now }) => state.jobs.has(id) && now !== 'completed' && now !== 'cancelled')
   if (firstUndone !== undefined && (first > firstUndone || isCleaningUp)) return false
-  if ([...steps.values()].slice(first).some(({ isKept }) => isKept)) return false
+
+  // No step may run again without the clean-up that it had.
+  const forgotten = new Map([...steps].slice(first))
+  if (forgotten.values().some(({ isKept, withdrawn }) => isKept || (withdrawn !== undefined && !forgotten.has(withdrawn))))
+    return false
 
   if (steps.has(step)) job.wait = undefined
   job.firstUndone = undefined

@@ -65,6 +65,8 @@ export interface ModelStep {
   readonly outcome: 'value' | 'error' | 'unfollowed'
   /** Whether no retry may forget it, because it holds a message or children, or may do so for all that the queue knows. */
   readonly isKept: boolean
+  /** The step whose clean-up it withdraws. */
+  readonly withdrawn?: string | undefined
 }
 
 /** What failed steps have done to the attempts of a job. */
@@ -148,6 +150,8 @@ export interface ModelJob {
   notBefore?: number | undefined
   /** Its place in the line. Undefined: it gets the last one when it waits again. */
   place: number | undefined
+  /** The logged time at which it got that place. */
+  placedAt?: number
   /** Whether it has started from that place. */
   isRepeated: boolean
   attempts: number
@@ -310,6 +314,7 @@ export class ModelState {
     if (most > 0 || job.place !== undefined) return
 
     job.place = ++this.lastPlace
+    job.placedAt = this.time
     job.isRepeated = false
   }
 

@@ -29,7 +29,7 @@ export function forgetStepsFrom({ steps }: ModelJob, first: number): void {
  * Stores the steps that the job lacks, and those that take the place of an unfollowed error.
  * @returns whether the count must restart: the steps that failed in the latest such attempt are stored now, or it is too low.
  */
-export function saveSteps({ job, token }: ModelAttempt, { steps, seenCount, believesLast }: SavedSteps): boolean {
+export function saveSteps({ job, token }: ModelAttempt, { steps, seenCount, believesLast, withdrawn }: SavedSteps): boolean {
   const { tally } = job
   const wasPending = hasPendingSteps(tally)
   let mayHaveUsedCount = believesLast
@@ -39,7 +39,7 @@ export function saveSteps({ job, token }: ModelAttempt, { steps, seenCount, beli
     const before = job.steps.get(name)?.outcome
     if (before === outcome || (before ?? 'unfollowed') !== 'unfollowed') continue
 
-    storeStep(job, name, { token, outcome, isKept: kind === 'unknown' || kind === 'children' })
+    storeStep(job, name, { token, outcome, isKept: kind === 'unknown' || kind === 'children', withdrawn })
     if (outcome !== 'unfollowed') tally?.failed.delete(name)
     mayHaveUsedCount ||= outcome === 'error'
   }

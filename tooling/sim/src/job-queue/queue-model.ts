@@ -439,7 +439,7 @@ export class QueueModel {
 
       // The retention's budget decides when a history goes.
       if (seen.story?.isHistoryLost === true && isReleased(job)) job.steps.clear()
-      const stored = seen.steps.flatMap(({ name }) => name || []).join()
+      const stored = seen.steps.flatMap(({ name }) => (name === '' ? [] : name)).join()
       const steps = stepNamesOf(job).join()
       if (stored !== steps) this.fail('job-steps', `${describe(job)} has the steps [${stored}], not [${steps}]`)
 

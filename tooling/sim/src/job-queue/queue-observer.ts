@@ -80,6 +80,7 @@ export interface SavedSteps {
   /** The highest `job.attempt` that the handler has read, and whether it has also read that this is the last one. */
   readonly seenCount: number
   readonly believesLast: boolean
+  readonly withdrawn?: string
 }
 
 /** The operations of messages and children. The result of adding children is replaced by all children of the job. */
@@ -102,8 +103,7 @@ export type WorkflowOperation =
 
 export type RecordedSteps = Applied<
   'recordSteps',
-  AttemptId
-    & SavedSteps & { failed: readonly { name: string }[]; culprit?: string; cleanup?: { data: string }; withdrawn?: string },
+  AttemptId & SavedSteps & { failed: readonly { name: string }[]; culprit?: string; cleanup?: { data: string } },
   { attempt: number; failures: readonly number[] } | undefined
 >
 

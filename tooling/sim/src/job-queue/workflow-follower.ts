@@ -2,7 +2,7 @@ import type { AddedJob } from '@copycat/resources-jobs'
 import { cancel, cancelFailed, retry } from './model-calls.ts'
 import * as children from './model-children.ts'
 import * as messages from './model-messages.ts'
-import { isWrittenOff, orphans } from './model-relatives.ts'
+import { isUndone, isWrittenOff, orphans } from './model-relatives.ts'
 import { describe, type Fail, isOpen, type ModelJob, type ModelState, type TaggedOptions } from './model-state.ts'
 import { storeStep } from './model-steps.ts'
 import type { ObservedJob, QueueChange, WorkflowOperation } from './queue-observer.ts'
@@ -107,7 +107,7 @@ export class WorkflowFollower {
     const expected = [job.children.length, ...ends.map((end) => job.children.filter(({ state }) => state === end).length)].join()
     if (counted !== expected) this.fail('job-children', `${describe(job)} counts the children [${counted}], not [${expected}]`)
 
-    const isSkipped = job.state === 'failed' && (isWrittenOff(this.state, job) || job.firstUndone !== undefined)
+    const isSkipped = job.state === 'failed' && (isWrittenOff(this.state, job) || isUndone(job))
     job.wasSkipped ||= isSkipped
     if ((seen.isWrittenOff ?? false) !== isSkipped)
       this.fail('job-children', `bulk retries must ${isSkipped ? '' : 'not '}skip ${describe(job)}`)
