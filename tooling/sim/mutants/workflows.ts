@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts'
 
-const cleanups = 'resources-jobs/src/server/workflows/cleanups.ts'
+const cleanups = 'resources-jobs/src/server/life-cycle/cleanups.ts'
 
 /** Bugs of steps, messages and clean-ups. */
 export const workflows: readonly Mutant[] = [
