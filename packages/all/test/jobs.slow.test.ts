@@ -286,7 +286,9 @@ it('a subscriber of the channel carries a trace from add to the handler', async 
   const listener = (message: unknown): void => {
     const event = message as JobsEvent
     if (event.type === 'add') event.traceContext = trace.getStore()
-    else event.wrap((run) => trace.run(event.job.traceContext, run))
+    else if (event.type === 'process') event.wrap((run) => trace.run(event.job.traceContext, run))
+    else return
+
     event.onEnd((end: object) => void ends.push(end))
   }
 

@@ -18,7 +18,7 @@ import { failureOf } from './errors.ts'
 import { declaredKey } from './field-marks.ts'
 import { HandlerContext } from './handler-context.ts'
 import { receivedInput } from './input.ts'
-import { type DefinedQuery, operationOf, OperationTypes } from './operations.ts'
+import { type DefinedCommand, type DefinedQuery, operationOf, OperationTypes } from './operations.ts'
 
 /** A definition as replicas use it: it validates what clients send, and starts the drafts in which handlers run. */
 export class DefinedCode implements DefinitionCode, RunnableDefinition {
@@ -63,7 +63,10 @@ export class DefinedCode implements DefinitionCode, RunnableDefinition {
         throw new UnknownOperationError(`the query '${name}' is malformed`)
 
       const input = receivedInput(name, operationOf(this.definition, name, isQuery).schema, sent)
-      return isQuery ? { name, input, isRepeated: isRepeated === true, ...(after && { after, skipped, run }) } : { name, input }
+      if (isQuery) return { name, input, isRepeated: isRepeated === true, ...(after && { after, skipped, run }) }
+
+      const { traceContext } = Object(fields) as DefinedCommand
+      return typeof traceContext === 'string' ? { name, input, traceContext } : { name, input }
     } catch (error) {
       throw failureOf(error)
     }

@@ -22,6 +22,16 @@ const bytesPerWrite = 24
 /** Tracing gets no events from handlers, because they don't run in the async context of their caller. */
 const silentChannel: Channel = { hasSubscribers: false, publish() {} }
 
+/** A type of resource whose writes can carry a trace context. */
+interface TracedType {
+  '~traceContext'(client: OperationClient): string | undefined
+}
+
+/** The first of the used types that can tell a caller's trace context. */
+export function findTracedType(uses: Iterable<UsedResource>): TracedType | undefined {
+  return Array.from(uses, ({ type }): object => type).find((type): type is TracedType => '~traceContext' in type)
+}
+
 type Origin = Pick<DraftOrigin, 'now' | 'revision' | 'session' | 'resources' | 'dueAt'>
 
 /** Collects what the handlers of one draft write to other resources, through the views that those offer to transactions. */
@@ -60,7 +70,7 @@ export class UsedResources {
    * @param store counts the steps.
    * @throws what the method throws; {TypeError} if it does anything but write.
    */
-  call(used: UsedResource, method: string, parameters: readonly unknown[], store: StateStore): unknown {
+  call(used: UsedResource, method: string, parameters: readonly unknown[], store: StateStore, traceContext?: string): unknown {
     const { origin } = this
     const parts = this.parts.getOrInsertComputed(used, () => new HandlerParts(used, origin))
     const { view } = parts
@@ -70,6 +80,7 @@ export class UsedResources {
       throw new TypeError('only a command can write an EPHEMERAL value, because a timer or hook has no session')
 
     const bytesBefore = parts.bytes
+    parts.traceContext = traceContext
     const result: unknown = Reflect.apply(view[method], view, parameters)
     if (result instanceof Promise) {
       result.catch(() => undefined)
@@ -88,6 +99,8 @@ class HandlerParts implements TransactionParts {
   readonly encoded = new Map<string | number, ExternalWrite>()
   readonly view: Readonly<Record<string, unknown>>
   bytes = 0
+  /** Set for each call, because the commands of a transaction share these parts. */
+  traceContext: string | undefined
   private readonly used: UsedResource
   private readonly origin: Origin
 

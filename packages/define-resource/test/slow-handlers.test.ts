@@ -104,6 +104,18 @@ describe('a handler that exceeds its time limit', () => {
     expect(runs).toHaveLength(4)
   })
 
+  it('serves other input also if each call with the slow one has another trace context', () => {
+    const { machine, runs } = slowMachine()
+
+    for (const traceContext of ['trace-1', 'trace-2', 'trace-3']) {
+      const command = Object.assign(slowType(() => undefined).command('work', 1_000), { traceContext })
+      expect(thrownBy(() => machine.submit(command))).toMatchObject(timeout)
+    }
+    machine.command('work', 1)
+
+    expect(runs).toEqual([1_000, 1_000, 1])
+  })
+
   it('is retried after growing delays if it is a timer', () => {
     const { machine, runs } = slowMachine()
     machine.command('later', 1_000)

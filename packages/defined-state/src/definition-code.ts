@@ -29,6 +29,8 @@ export interface Call {
   readonly run?: number | undefined
   /** For a query: whether its caller has already asked for the migrations. */
   readonly isRepeated?: boolean
+  /** For a command: its caller's, for what the handler writes to other resources. */
+  readonly traceContext?: string
 }
 
 /** What handlers see. */

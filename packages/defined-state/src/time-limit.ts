@@ -11,6 +11,8 @@ export interface TimeLimit {
    * @throws if its time is up.
    */
   check(): void
+  /** Takes the trace context in the request, which must not make a repeated input look like another. */
+  ignoreTrace?(traceContext: string): void
   /** Whether work that can be continued later should stop now, long before its time is up. */
   isSliceOver(): boolean
   /**

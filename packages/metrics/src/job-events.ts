@@ -4,7 +4,7 @@
 /** The diagnostics channel on which job queues publish a {@link JobsEvent}. */
 export const jobsChannel = 'copycat:jobs'
 
-export type JobsEvent = JobsAddEvent | JobProcessEvent
+export type JobsEvent = JobsAddEvent | JobSendEvent | DefinedCommandEvent | JobProcessEvent | JobStepEvent
 
 /** Jobs are about to be added. */
 export interface JobsAddEvent {
@@ -13,6 +13,21 @@ export interface JobsAddEvent {
   readonly names: readonly (string | undefined)[]
   traceContext: string | undefined
   onEnd(callback: (end: { readonly added?: readonly { readonly id: number }[]; readonly error?: unknown }) => void): void
+}
+
+/** A message is about to be sent to a job. */
+export interface JobSendEvent {
+  readonly type: 'send'
+  readonly queue: string
+  readonly name: string
+  traceContext: string | undefined
+  onEnd(callback: (end: { readonly recipient?: { readonly id: number }; readonly error?: unknown }) => void): void
+}
+
+/** A command is about to be sent to a definition that uses a job queue. */
+export interface DefinedCommandEvent {
+  readonly type: 'command'
+  traceContext: string | undefined
 }
 
 /** A handler is about to be called. */
@@ -26,5 +41,33 @@ export interface JobProcessEvent {
     readonly traceContext: string | undefined
   }
   wrap(wrapper: (run: () => unknown) => unknown): void
-  onEnd(callback: (end: { readonly outcome: string; readonly error?: unknown; readonly duration: number }) => void): void
+  onEnd(callback: (end: JobProcessEnd) => void): void
+}
+
+/** The function of a step is about to be called, or the cluster is asked whether a wait is over. */
+export interface JobStepEvent extends Pick<JobProcessEvent, 'queue' | 'job' | 'wrap'> {
+  readonly type: 'step'
+  readonly step: string
+  readonly wait: TracedWait | undefined
+  onEnd(callback: (end: JobStepEnd) => void): void
+}
+
+export interface TracedWait {
+  readonly kind: string
+  readonly step: string
+  readonly names?: readonly string[]
+}
+
+interface JobProcessEnd {
+  readonly outcome: string
+  readonly error?: unknown
+  readonly duration: number
+  readonly failedStep?: string | undefined
+  readonly wait?: TracedWait | undefined
+}
+
+interface JobStepEnd {
+  readonly outcome: string
+  readonly error?: unknown
+  readonly message?: { readonly name: string; readonly traceContext: string | undefined } | undefined
 }

@@ -1,3 +1,4 @@
+import { latin1FromBytes } from '@copycat/buffer/internal'
 import { type FireTimer, HandlerTimeoutError, noTimeLimit, type TimeLimit } from '@copycat/defined-state'
 import type { Part } from '@copycat/core/internal'
 import type { CommandId, StateMachineHost } from '@copycat/state-machine/runtime'
@@ -25,12 +26,14 @@ export class TimedRequest {
   /** Recognizes the request when it comes again after an election. A query has none. */
   readonly id: CommandId | FireTimer | undefined
   /** Returns the same for all requests with the same input. */
-  readonly fingerprint: () => string | number
+  readonly fingerprint: (traceContext: string) => string | number
+  /** Differs for each call, so it is no part of the input. */
+  traceContext = ''
   handlerMillis = 0
   migrationMillis = 0
   handlerCount = 0
 
-  constructor(id: CommandId | FireTimer | undefined, fingerprint: () => string | number) {
+  constructor(id: CommandId | FireTimer | undefined, fingerprint: TimedRequest['fingerprint']) {
     this.id = id
     this.fingerprint = fingerprint
   }
@@ -38,11 +41,17 @@ export class TimedRequest {
 
 /** The request in these bytes. They are hashed only if a handler has been slow. */
 export function createTimedRequest(bytes: Uint8Array, { start, end }: Part, id?: CommandId): TimedRequest {
-  let hash: number | undefined
-  return new TimedRequest(id, () => {
-    hash ??= hashBytes(bytes.subarray(start, end))
-    return hash
+  let known: { readonly traceContext: string; readonly hash: number } | undefined
+  return new TimedRequest(id, (traceContext) => {
+    if (known?.traceContext !== traceContext)
+      known = { traceContext, hash: hashWithout(traceContext, bytes.subarray(start, end)) }
+    return known.hash
   })
+}
+
+function hashWithout(text: string, bytes: Uint8Array): number {
+  if (text === '') return hashBytes(bytes)
+  return hashBytes(new TextEncoder().encode(latin1FromBytes(bytes).replaceAll(text, '')))
 }
 
 /** One run of an application's code. */
@@ -89,6 +98,7 @@ export class SlowHandlers {
 
     return {
       check,
+      ignoreTrace: (traceContext) => void (request.traceContext ||= traceContext),
       isSliceOver: () => clock.monotonic() > deadline - limit + limit * sliceShare,
       returned() {
         check()
@@ -184,7 +194,7 @@ function handlerOf({ name, resource }: Run): string {
 }
 
 function callOf({ name, resource, request, isMigration }: Run): string {
-  return `${resource.id} ${name} ${isMigration ? '' : `${request.handlerCount} ${request.fingerprint()}`}`
+  return `${resource.id} ${name} ${isMigration ? '' : `${request.handlerCount} ${request.fingerprint(request.traceContext)}`}`
 }
 
 /** A timer is a new object each time it comes due. */

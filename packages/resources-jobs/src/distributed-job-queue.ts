@@ -1,4 +1,11 @@
-import { type CallOptions, type ReadOptions, Resource, type TransactionParts, type WaitOptions } from '@copycat/core'
+import {
+  type CallOptions,
+  type OperationClient,
+  type ReadOptions,
+  Resource,
+  type TransactionParts,
+  type WaitOptions,
+} from '@copycat/core'
 import { batchMeter, callRules, decodeField, readRules } from '@copycat/kit'
 import type { Command } from '@copycat/protocol'
 import type { StateMachine } from '@copycat/state-machine'
@@ -28,11 +35,11 @@ import {
 } from './client/job-options.ts'
 import { defaultPageLength, JobReader } from './client/job-reader.ts'
 import { decodeValue, encodeValue } from './client/job-values.ts'
-import { messageRules, sendCommandOf } from './client/messages.ts'
+import { deliveryOf, messageRules, sendCommandOf } from './client/messages.ts'
 import { withSlot } from './client/schedule-slots.ts'
 import { scheduleInfoOf, setSchedule } from './client/set-schedule.ts'
 import { startWorker } from './client/start-worker.ts'
-import { Tracing } from './client/tracing.ts'
+import { commandTraceContext, Tracing, withTraceContext } from './client/tracing.ts'
 import { JobFailedError, JobNotFoundError } from './errors.ts'
 import { limits } from './formats/fields.ts'
 import { type JobEnd, jobEndField, type JobInput, jobStates } from './formats/job-records.ts'
@@ -127,6 +134,11 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
     return new JobQueueStateMachine()
   }
 
+  /** What a definition that uses a queue sends with each command, for the jobs and messages of its handler. */
+  static '~traceContext'(client: OperationClient): string | undefined {
+    return commandTraceContext(client)
+  }
+
   readonly #tracing = new Tracing(this['~context'])
 
   /**
@@ -175,10 +187,17 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
   ): Promise<AddedJob> {
     checkOptions(options, { ...messageRules, ...callRules }, 'send(options)')
 
-    const command = sendCommandOf(this['~context'], job, { name, value }, options)
-    return this.submit(command, callOptionsOf(options)).catch((error: unknown) => {
-      throw CopycatError.is(error, 'COPYCAT_JOB_NOT_FOUND') ? new JobNotFoundError(this.path, job) : error
-    })
+    const delivery = deliveryOf(this['~context'], job, { name, value }, options)
+    const traced = this.#tracing.isEnabled ? this.#tracing.send(name) : undefined
+    try {
+      const recipient = await this.submit(sendCommandOf(this['~context'], delivery, traced?.traceContext), callOptionsOf(options))
+      traced?.end({ recipient })
+      return recipient
+    } catch (cause) {
+      const error = CopycatError.is(cause, 'COPYCAT_JOB_NOT_FOUND') ? new JobNotFoundError(this.path, job) : cause
+      traced?.end({ error })
+      throw error
+    }
   }
 
   /**
@@ -487,11 +506,15 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
         const inputs = [this.inputOf(data, options)]
         const traced = this.#tracing.isEnabled ? this.#tracing.add(inputs) : undefined
         traced?.end({})
-        parts.write(new Add(traced?.inputs ?? inputs))
+        parts.write(new Add(traced?.inputs ?? withTraceContext(inputs, parts.traceContext)))
       },
       send: (job, name, ...[value, options = {}]) => {
         checkOptions(options, messageRules, 'send(options)')
-        parts.write(sendCommandOf(this['~context'], job, { name, value }, options, parts.dueAt))
+
+        const delivery = deliveryOf(this['~context'], job, { name, value }, options)
+        const traced = this.#tracing.isEnabled ? this.#tracing.send(name) : undefined
+        traced?.end({})
+        parts.write(sendCommandOf(this['~context'], delivery, traced?.traceContext ?? parts.traceContext, parts.dueAt))
       },
       cancel: (job) => {
         const selector = selectorOf('cancel', job)

@@ -75,6 +75,8 @@ const introducedBy = {
   cleanups: 4,
   /** A job can start afresh with new data, and a failed one can be retried from a step. */
   restarts: 4,
+  /** A message carries the trace context of its sender. */
+  tracedMessages: 4,
 } as const
 
 export type QueueRule = keyof typeof introducedBy

@@ -307,7 +307,7 @@ describeReplay(
     }
     const answer = (step: string): void => {
       const delivery = { job: { ...byId(0), key: 'cart' }, message: { name: 'go', body: 'b' }, key: '', step, dueAt: 0 }
-      log.trySend(id, new flows.DeliverMessage(delivery))
+      log.trySend(id, new flows.DeliverMessage({ ...delivery, traceContext: 'trace' }))
     }
 
     log.send(id, startWorker(1))

@@ -1,5 +1,5 @@
 import { type Channel, type Context, type Logger, loggerOf, type LoggerTarget, type Random, type Timer } from '@copycat/utils'
-import { type ElapsedClock, elapsedClockOf } from '@copycat/utils/internal'
+import { forwardsFields, type ElapsedClock, elapsedClockOf } from '@copycat/utils/internal'
 import { SeededRandom } from '@copycat/utils/testing'
 
 /**
@@ -52,11 +52,18 @@ export class TestProcess implements Context {
   logger(target: LoggerTarget): LoggerTarget {
     const logger = loggerOf(target, '')
     const write =
-      (level: keyof Logger): Logger['info'] =>
-      (message, details) => {
-        if (!this.isKilled) logger[level](message, details)
+      (level: keyof Logger): Logger['warn'] =>
+      (...line) => {
+        if (!this.isKilled) Reflect.apply(logger[level], logger, line)
       }
-    return { trace: write('trace'), debug: write('debug'), info: write('info'), warn: write('warn'), error: write('error') }
+    const levels = {
+      trace: write('trace'),
+      debug: write('debug'),
+      info: write('info'),
+      warn: write('warn'),
+      error: write('error'),
+    }
+    return Object.assign(levels, { [forwardsFields]: true })
   }
 
   monotonic(): number {

@@ -8,7 +8,7 @@ export { raftChannel } from './raft-channel.ts'
 // Text for messages and tables.
 export { bytesText } from './bytes-text.ts'
 export { truncateValue } from './format-value.ts'
-export { escapeControls } from './logger.ts'
+export { escapeControls, forwardsFields } from './logger.ts'
 export { looksLikeSecret } from './looks-like-secret.ts'
 
 // How the `copycat` command and the console read a value that somebody has typed.

@@ -84,7 +84,7 @@ export function listenerLogger(logger: Logger, context: Pick<Context, 'channel'>
     trace: (message, details) => logger.trace(message, details),
     debug: (message, details) => logger.debug(message, details),
     info: (message, details) => logger.info(message, details),
-    warn: (message, details) => logger.warn(message, details),
+    warn: (...line) => logger.warn(...line),
     error: (message, error) => {
       logger.error(message, error)
       if (channel.hasSubscribers) channel.publish({ message, error } satisfies ListenerFailure)

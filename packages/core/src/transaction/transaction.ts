@@ -98,4 +98,9 @@ export interface TransactionParts extends Pick<Transaction, 'require'> {
    * @experimental
    */
   readonly dueAt?: number | undefined
+  /**
+   * In a definition's command: the trace context of its caller, if that has sent one.
+   * @experimental
+   */
+  readonly traceContext?: string | undefined
 }

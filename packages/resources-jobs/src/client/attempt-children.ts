@@ -62,6 +62,7 @@ export class AttemptChildren {
       return waitTimeoutOf(options?.timeout)
     })
 
+    owner.trace?.onWait({ kind: 'children', step })
     const { timeoutNumber = 0, ...counts } = await owner.runAlone(step, () => this.ask(step, timeout), 'children')
 
     const before = this.covered
@@ -88,6 +89,7 @@ export class AttemptChildren {
         : await steps.submit(step, new AwaitChildrenUntil({ ...request, timeout: owner.byBothClocks(timeout) }))
 
     checkDone(owner, status)
+    if (timeoutNumber !== 0) owner.trace?.onWaitEnd({ outcome: 'timedOut' })
     return timeoutNumber === 0 ? counts : { ...counts, timeoutNumber }
   }
 

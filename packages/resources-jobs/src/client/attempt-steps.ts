@@ -188,11 +188,14 @@ export class AttemptSteps {
 
     this.store.onStarted(name, 'policy' in call ? 'step' : call.kind)
     if ('policy' in call)
-      return this.storeValue(name, await this.tries.run(name, call.policy, (signal) => this.callInside(() => call.fn(signal))))
+      return this.storeValue(
+        name,
+        await this.tries.run(name, call.policy, (signal) => this.callInside(call, () => call.fn(signal))),
+      )
 
     let value: V
     try {
-      value = await this.callInside(call.fn)
+      value = await this.callInside(call, call.fn)
     } catch (error) {
       throw owner.isPaused || error instanceof StillWaiting ? error : replay.onThrown(name, error, owner.interruption)
     }
@@ -201,8 +204,10 @@ export class AttemptSteps {
   }
 
   /** A lock that the function takes is its own affair, and keeps no later wait from suspending the job. */
-  private callInside<V>(fn: () => V | PromiseLike<V>): Promise<V> {
-    return this.scopes.run(this.owner, () => trackLocks(fn))
+  private callInside<V>(call: StepCall<V>, fn: () => V | PromiseLike<V>): Promise<V> {
+    const { owner } = this
+    const run = (): Promise<V> => this.scopes.run(owner, () => trackLocks(fn))
+    return owner.trace === undefined ? run() : owner.trace.runStep(call.name, 'policy' in call ? 'step' : call.kind, run)
   }
 
   /** Fails the attempt unless the cluster has switched to the revision of a rule. */

@@ -1,4 +1,4 @@
-import { AwaitMessage, EndWait } from '../formats/workflow-operations.ts'
+import { AwaitMessage, EndWait, type MessageAnswer, type MessageRequest } from '../formats/workflow-operations.ts'
 import { hasQueueRule } from '../revisions.ts'
 import type { JobMessage, MessageWaitOptions } from '../workflow-types.ts'
 import { AttemptChildren } from './attempt-children.ts'
@@ -34,11 +34,27 @@ export class AttemptWaits {
     const receive = async (): Promise<JobMessage | undefined> => {
       const lengthened = timeout === undefined ? undefined : owner.byBothClocks(timeout)
       const request = { id: owner.id, token: owner.token, step, names, timeout: lengthened }
-      const canEnd = hasQueueRule(queue.client.revision, 'handlersEndWaits')
-      const { status, body } = await steps.submit(step, new AwaitMessage(request), canEnd ? new EndWait(request) : undefined)
+      const { status, body, traceContext } = await this.ask(request)
       checkDone(owner, status)
-      return steps.validate(() => decodeValue(queue.context, body))
+
+      const message = steps.validate(() => decodeValue<JobMessage | undefined>(queue.context, body))
+      owner.trace?.onWaitEnd(
+        message === undefined ? { outcome: 'timedOut' } : { outcome: 'completed', message: { name: message.name, traceContext } },
+      )
+      return message
     }
+
+    owner.trace?.onWait({ kind: 'message', step, names })
     return owner.runAlone(step, receive, 'message')
+  }
+
+  /** The commands differ in when a quota refuses them, so both are tried. Only `EndWait` returns a trace context. */
+  private ask(request: MessageRequest): Promise<MessageAnswer> {
+    const { owner, steps, queue } = this
+    const begin = new AwaitMessage(request)
+    if (!hasQueueRule(queue.client.revision, 'handlersEndWaits')) return steps.submit(request.step, begin)
+
+    const end = new EndWait(request)
+    return owner.trace === undefined ? steps.submit(request.step, begin, end) : steps.submit(request.step, end, begin)
   }
 }

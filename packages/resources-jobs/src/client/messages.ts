@@ -1,34 +1,48 @@
 import type { ResourceContext } from '@copycat/core'
 import type { Command } from '@copycat/protocol'
 import { checkOptions, ConfigurationError, type Duration, type OptionRules, toMilliseconds } from '@copycat/utils'
-import { DeliverMessage, type MessageRequest, SendMessage } from '../formats/workflow-operations.ts'
+import { DeliverMessage, type Delivery, type MessageRequest, SendMessage } from '../formats/workflow-operations.ts'
 import { workflowLimits } from '../formats/workflow-records.ts'
 import type { AddedJob, JobReference } from '../job-types.ts'
+import { hasQueueRule } from '../revisions.ts'
 import type { MessageOptions, MessageWaitOptions } from '../workflow-types.ts'
 import { checkDelay, checkName, selectorOf } from './job-options.ts'
 import { encodeValue } from './job-values.ts'
+import { storable } from './tracing.ts'
 
 export const messageRules: OptionRules<MessageOptions> = { key: checkName, step: checkName }
 
 /**
- * The command that sends a message. Before revision 4, the cluster refuses one that addresses a wait.
+ * Checks and encodes a message.
  * @param options checked by {@link messageRules}.
- * @param dueAt of the definition's timer that sends it, which has one only from that revision on.
  * @throws {ConfigurationError} {TooLargeError} {SerializationError}
  */
-export function sendCommandOf(
+export function deliveryOf(
   context: ResourceContext,
   job: JobReference,
   { name, value }: { name: string; value: unknown },
   { key = '', step = '' }: MessageOptions,
-  dueAt: number = 0,
-): Command<AddedJob> {
+): Delivery & { readonly step: string } {
   const selector = selectorOf('send', job)
   checkName('send(name)', name)
 
   const body = encodeValue(context, { name, value }, 'the message', workflowLimits.messageBytes)
-  const delivery = { job: selector, message: { name, body }, key }
-  return step === '' && dueAt === 0 ? new SendMessage(delivery) : new DeliverMessage({ ...delivery, step, dueAt })
+  return { job: selector, message: { name, body }, key, step }
+}
+
+/**
+ * The command that sends a message. Before revision 4, the cluster refuses one that addresses a wait, and takes no trace context.
+ * @param dueAt of the definition's timer that sends it, which has one only from that revision on.
+ */
+export function sendCommandOf(
+  { client }: ResourceContext,
+  { step, ...delivery }: ReturnType<typeof deliveryOf>,
+  givenContext: string | undefined,
+  dueAt: number = 0,
+): Command<AddedJob> {
+  const traceContext = hasQueueRule(client.revision, 'tracedMessages') ? storable(givenContext) : undefined
+  const isPlain = step === '' && dueAt === 0 && traceContext === undefined
+  return isPlain ? new SendMessage(delivery) : new DeliverMessage({ ...delivery, step, dueAt, traceContext })
 }
 
 /** @throws {ConfigurationError} */

@@ -3,6 +3,7 @@ import type { AttemptId } from '../formats/worker-operations.ts'
 import type { WaitStatus } from '../formats/workflow-operations.ts'
 import type { StepKind } from '../workflow-types.ts'
 import type { AttemptCount } from './attempt-count.ts'
+import type { AttemptTrace } from './attempt-trace.ts'
 import { StillWaiting } from './unsettled.ts'
 
 /** What the steps use of their attempt. */
@@ -13,6 +14,8 @@ export interface StepOwner extends AttemptId {
   readonly isPaused: boolean
   readonly isOver: boolean
   readonly count: AttemptCount
+  /** Undefined unless somebody subscribed to `jobsChannel` when the handler began. */
+  readonly trace?: AttemptTrace | undefined
   /** Called when the cluster answers that the attempt is no longer active. */
   onLost(): void
   /** Throws if the attempt is interrupted, paused or over, so that no step may start. */

@@ -1,13 +1,50 @@
-import type { ResourceContext } from '@copycat/core'
+import type { OperationClient, ResourceContext } from '@copycat/core'
 import type { Channel } from '@copycat/utils'
 import { limits } from '../formats/fields.ts'
 import type { JobInput } from '../formats/job-records.ts'
-import type { Job } from '../job-types.ts'
-import { type JobProcessEnd, type JobProcessEvent, type JobsAddEvent, jobsChannel } from '../jobs-channel.ts'
+import {
+  type DefinedCommandEvent,
+  type JobProcessEvent,
+  type JobsAddEvent,
+  jobsChannel,
+  type JobSendEvent,
+  type JobStepEvent,
+} from '../jobs-channel.ts'
 import { isText } from './job-options.ts'
 import { optionalText } from './job-values.ts'
 
-type AddEnd = Parameters<Parameters<JobsAddEvent['onEnd']>[0]>[0]
+type EndOf<Event extends { onEnd(callback: never): void }> = Parameters<Parameters<Event['onEnd']>[0]>[0]
+
+type AddEnd = EndOf<JobsAddEvent>
+
+/** A function inside the subscribers' wrappers. Call `end` after it. Only the first such call counts. */
+export interface TracedCall<End> {
+  readonly run: () => unknown
+  readonly end: (end: End) => void
+}
+
+/** The trace context for a command of a definition that uses a queue. */
+export function commandTraceContext(client: OperationClient): string | undefined {
+  const channel = client.channel(jobsChannel)
+  if (!channel.hasSubscribers) return undefined
+
+  const event: DefinedCommandEvent = { type: 'command', traceContext: undefined }
+  channel.publish(event)
+  return storable(event.traceContext)
+}
+
+/** Gives a trace context to the jobs that have none. */
+export function withTraceContext(inputs: readonly JobInput[], given: string | undefined): readonly JobInput[] {
+  const traceContext = storable(given)
+  if (traceContext === undefined) return inputs
+
+  return inputs.map((input) => (input.spec.traceContext === '' ? { ...input, spec: { ...input.spec, traceContext } } : input))
+}
+
+/** Undefined if the context is empty, too long or no text, because tracing must never fail a call. */
+export function storable(traceContext: string | undefined): string | undefined {
+  return isText(traceContext, limits.traceContextBytes) ? optionalText(traceContext) : undefined
+}
 
 /** Publishes the events of one queue on `jobsChannel`. Call its methods only while it {@link isEnabled}. */
 export class Tracing {
@@ -38,36 +75,44 @@ export class Tracing {
     }
     this.channel.publish(event)
 
-    const traceContext = isText(event.traceContext, limits.traceContextBytes) ? event.traceContext : ''
-    return {
-      inputs: inputs.map((input) =>
-        input.spec.traceContext === '' ? { ...input, spec: { ...input.spec, traceContext } } : input,
-      ),
-      end: (end) => this.notify(callbacks, end),
-    }
+    return { inputs: withTraceContext(inputs, event.traceContext), end: (end) => this.notify(callbacks, end) }
   }
 
   /**
-   * Publishes a `process` event.
-   * @returns `run`, which calls `handler` inside the subscribers' wrappers, and `end`, to call after.
+   * Publishes a `send` event.
+   * @returns the message's trace context, and `end`, to call when the `send` call has settled.
    */
-  process(
-    job: Job<unknown>,
-    handler: () => unknown,
-  ): { readonly run: () => unknown; readonly end: (end: JobProcessEnd) => void } {
-    const callbacks: ((end: JobProcessEnd) => void)[] = []
-    let run = handler
+  send(name: string): { readonly traceContext: string | undefined; readonly end: (end: EndOf<JobSendEvent>) => void } {
+    const callbacks: ((end: EndOf<JobSendEvent>) => void)[] = []
+    const event: JobSendEvent = {
+      type: 'send',
+      queue: this.context.path,
+      name,
+      traceContext: undefined,
+      onEnd: (callback) => void callbacks.push(callback),
+    }
+    this.channel.publish(event)
+
+    return { traceContext: event.traceContext, end: (end) => this.notify(callbacks, end) }
+  }
+
+  /** Publishes the event of a handler or a step, whose function is `fn`. */
+  call<Event extends JobProcessEvent | JobStepEvent>(
+    fields: Omit<Event, 'queue' | 'wrap' | 'onEnd'>,
+    fn: () => unknown,
+  ): TracedCall<EndOf<Event>> {
+    const callbacks: ((end: EndOf<Event>) => void)[] = []
+    let run = fn
 
     this.channel.publish({
-      type: 'process',
+      ...fields,
       queue: this.context.path,
-      job,
-      wrap: (wrapper) => {
+      wrap: (wrapper: (run: () => unknown) => unknown) => {
         const inner = run
         run = () => wrapper(inner)
       },
-      onEnd: (callback) => void callbacks.push(callback),
-    } satisfies JobProcessEvent)
+      onEnd: (callback: (end: EndOf<Event>) => void) => void callbacks.push(callback),
+    })
 
     return { run, end: (end) => this.notify(callbacks, end) }
   }

@@ -17,7 +17,7 @@ import {
 import type { AddedJob } from '../job-types.ts'
 import { limits, nameField } from './fields.ts'
 import { inputField, type JobInput } from './job-records.ts'
-import { type OpenInput, openInput } from './open-records.ts'
+import { type OpenInput, openInput, openResult } from './open-records.ts'
 import { addedField, type JobSelector, selectorField } from './operations.ts'
 import { type AttemptId, attemptFields } from './worker-operations.ts'
 import {
@@ -28,6 +28,7 @@ import {
   type Message,
   messageField,
   namesField,
+  traceContextField,
 } from './workflow-records.ts'
 
 /** For commands that let a job go on. Without the reserve, a queue that is over quota could never be worked off. */
@@ -53,23 +54,32 @@ export interface FullDelivery extends Delivery {
   readonly step?: string
   /** The time of day at which the definition's timer that sends the message was due. 0: none. */
   readonly dueAt?: number
+  readonly traceContext?: string | undefined
 }
 
-export const deliveryInput: OpenInput<Required<FullDelivery>> = openInput(
-  recordField<Required<FullDelivery>>({
+type FirstFields = Required<Omit<FullDelivery, 'traceContext'>>
+
+export const deliveryInput: OpenInput<FirstFields & FullDelivery> = openInput(
+  recordField<FirstFields>({
     job: selectorField,
     message: messageField,
     key: nameField,
     step: nameField,
     dueAt: countField,
   }),
+  { traceContext: { field: traceContextField, rule: 'tracedMessages' } },
 )
 
 /** Like {@link SendMessage}, with a record that can gain fields. */
-export const DeliverMessage: CommandType<Required<FullDelivery>, AddedJob> = defineCommand('deliver', deliveryInput, addedField, {
-  ...makesProgress,
-  since: 4,
-})
+export const DeliverMessage: CommandType<FirstFields & FullDelivery, AddedJob> = defineCommand(
+  'deliver',
+  deliveryInput,
+  addedField,
+  {
+    ...makesProgress,
+    since: 4,
+  },
+)
 
 /** A step of an attempt. */
 export interface StepId extends AttemptId {
@@ -88,11 +98,18 @@ export interface MessageRequest extends StepId {
   readonly timeout: number | undefined
 }
 
+export interface MessageAnswer {
+  readonly status: WaitStatus
+  readonly body: string
+  /** Of the message that this command has taken. Only {@link EndWait} returns it. */
+  readonly traceContext?: string | undefined
+}
+
 const requestFields = { ...stepFields, names: namesField, timeout: optionalField(rangeField(0, limits.duration)) }
 const answerField = recordField<{ status: WaitStatus; body: string }>({ status: statusField, body: opaqueField })
 
 /** Stores the first message with one of the names as the step, or begins a wait for it. After the timeout, the step is empty. */
-export const AwaitMessage: CommandType<MessageRequest, { status: WaitStatus; body: string }> = defineCommand(
+export const AwaitMessage: CommandType<MessageRequest, MessageAnswer> = defineCommand(
   'awaitMessage',
   requestFields,
   answerField,
@@ -100,13 +117,13 @@ export const AwaitMessage: CommandType<MessageRequest, { status: WaitStatus; bod
 )
 
 /**
- * Like {@link AwaitMessage}, for a job that was woken from this wait, and is refused otherwise. No quota refuses it, because the
+ * Like {@link AwaitMessage}, but over quota it only ends a wait, and begins none. No quota refuses that, because the
  * step takes about the room that the wait and the message free, and the job's end may be what a full queue needs.
  */
-export const EndWait: CommandType<MessageRequest, { status: WaitStatus; body: string }> = defineCommand(
+export const EndWait: CommandType<MessageRequest, MessageAnswer> = defineCommand(
   'endWait',
   requestFields,
-  answerField,
+  openResult(answerField, { traceContext: traceContextField }),
   { allowedOverQuota: true, since: 4 },
 )
 

@@ -10,7 +10,7 @@ import {
 } from '@copycat/kit'
 import type { DetailedJob } from './failures.ts'
 import type { NotedStep } from './step-records.ts'
-import { nameField, shortOpaque, shortText, unlimited } from './fields.ts'
+import { limits, nameField, shortOpaque, shortText, unlimited } from './fields.ts'
 import { openResult, type Optional } from './open-records.ts'
 
 // Decides replicated state.
@@ -45,11 +45,15 @@ export interface MessageDetails {
   readonly add: number
   /** Its deduplication key, if it has an `add`. */
   readonly key: string
+  /** That of its sender. */
+  readonly traceContext: string
 }
 
 export type StoredMessage = Message & Optional<MessageDetails>
 
-const detailFields = { step: nameField, sentAt: countField, add: countField, key: nameField }
+export const traceContextField: FieldCodec<string> = shortText(limits.traceContextBytes)
+
+const detailFields = { step: nameField, sentAt: countField, add: countField, key: nameField, traceContext: traceContextField }
 
 export const messageDetailsField: FieldCodec<Optional<MessageDetails>> = openResult<object, MessageDetails>(
   recordField({}),

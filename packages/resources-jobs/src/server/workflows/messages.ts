@@ -3,7 +3,7 @@ import type { Commit, DatedPosition } from '@copycat/state-machine'
 import { CopycatError } from '@copycat/utils'
 import { describeJob, hasEnded, type JobRecord } from '../../formats/job-records.ts'
 import type { JobSelector } from '../../formats/operations.ts'
-import type { FullDelivery, MessageRequest, WaitStatus } from '../../formats/workflow-operations.ts'
+import type { FullDelivery, MessageAnswer, MessageRequest } from '../../formats/workflow-operations.ts'
 import { type StoredMessage, type Wait, workflowLimits } from '../../formats/workflow-records.ts'
 import type { AddedJob } from '../../job-types.ts'
 import type { JobTransitions } from '../life-cycle/job-transitions.ts'
@@ -116,7 +116,7 @@ export class Messages {
   }
 
   /** Implements `AwaitMessage`. @throws {TooLargeError} if the step doesn't fit. */
-  receive(request: MessageRequest, { timeOfDay }: DatedPosition): { status: WaitStatus; body: string } {
+  receive(request: MessageRequest, { timeOfDay }: DatedPosition): MessageAnswer {
     const { jobs, waits } = this.state
     const { step, names, timeout, token } = request
     const job = this.state.activeJob(request)
@@ -149,11 +149,11 @@ export class Messages {
     const endedAt = Math.max(wait.since, end.message === undefined ? wait.deadline : (end.message.sentAt ?? timeOfDay))
     const note = { kind: 'message', startedAt: wait.since, endedAt, attempts: 1 } as const
     jobs.set(endWait(this.state, job, this.state.has('histories') ? { ...end, step: { ...end.step!, note } } : end))
-    return { status: 'done', body: end.step!.value }
+    return { status: 'done', body: end.step!.value, traceContext: end.message?.traceContext }
   }
 
   /** Implements `EndWait`. @throws {QuotaError} if the job would begin a new wait. */
-  endWait(request: MessageRequest, logEntry: DatedPosition): { status: WaitStatus; body: string } {
+  endWait(request: MessageRequest, logEntry: DatedPosition): MessageAnswer {
     const { jobs, waits, executor } = this.state
     const job = this.state.activeJob(request)
     const isNew = job !== undefined && waits.get(job.id) === undefined && jobs.steps.find(job, request.step) === undefined
@@ -213,9 +213,10 @@ export class Messages {
 }
 
 /** A timer's message counts as sent when the timer was due, because the cluster may have been off since. */
-function envelopeOf({ message, key, step = '', dueAt = 0 }: FullDelivery, { session, timeOfDay }: Sending): Envelope {
+function envelopeOf(delivery: FullDelivery, { session, timeOfDay }: Sending): Envelope {
+  const { message, key, step = '', dueAt = 0, traceContext } = delivery
   const sentAt = session.id === 0 && dueAt !== 0 ? Math.min(dueAt, timeOfDay) : timeOfDay
-  return { name: message.name, step: step === '' ? undefined : step, key: key === '' ? undefined : key, sentAt }
+  return { name: message.name, step: step === '' ? undefined : step, key: key === '' ? undefined : key, sentAt, traceContext }
 }
 
 function isGone(job: JobRecord): boolean {
