@@ -5,7 +5,10 @@ import {
   errorChainOf,
   framesOf,
   mayHaveDroppedData,
+  messageText,
   queueLimitsOf,
+  type TimelineEntry,
+  timelineOf,
   titleOf,
   visibleName,
   waitText,
@@ -22,8 +25,8 @@ export type ListedJob = JobInfo<unknown, unknown> & { readonly worker?: SessionO
 
 type Column = readonly [head: string, cell: (job: ListedJob) => string | number]
 
-/** Maximum characters printed for a table cell, for a step's value, and for the data, progress or result in `jobs show`. */
-const maxLength = { cell: 100, step: 2_000, value: 20_000 } as const
+/** Maximum characters printed for a table cell, and for the data, progress or result in `jobs show`. */
+const maxLength = { cell: 100, value: 20_000 } as const
 
 const droppedData = 'None is kept. The queue drops data of more than 512 bytes when a job is completed or cancelled.'
 const droppedHistory =
@@ -57,6 +60,8 @@ export function jobsText(state: JobState | 'all', jobs: readonly ListedJob[]): s
     ['PARENT', (job) => job.parent ?? ''],
     ['CLEANS UP AFTER', (job) => job.cleanupOf ?? ''],
     ['FAILED STEP', (job) => shortened(job.failedStep ?? '')],
+    ['LATEST STEP', (job) => shortened(job.steps.at(-1)?.name ?? '')],
+    ['WAITS IN', (job) => shortened(job.waitsFor?.step ?? '')],
     ['WAITS FOR', (job) => shortened(waitText(job) ?? '')],
     ['WAITS SINCE', (job) => (job.waitsFor === undefined ? '' : timeText(job.waitsFor.since))],
     ['STOPPING', (job) => job.stopReason ?? ''],
@@ -107,8 +112,9 @@ export function jobText(job: ListedJob): string {
   const sections = {
     Data: mayHaveDroppedData(job) ? [job.isHistoryDropped === true ? 'None is kept.' : droppedData] : value(job.data),
     Progress: value(job.progress),
-    Steps: job.isHistoryDropped === true ? [droppedHistory] : job.steps.map(stepText),
-    'Clean-ups': (job.cleanups ?? []).map(({ step, id }) => `${shortened(step)}: ${id === undefined ? 'stored' : `job ${id}`}`),
+    Steps: job.isHistoryDropped === true ? [droppedHistory] : timelineOf(job).flatMap(stepLines),
+    'Unread messages': (job.messages ?? []).map(messageText),
+    'Clean-ups': (job.cleanups ?? []).map(({ step, id }) => `${visibleName(step)}: ${id === undefined ? 'stored' : `job ${id}`}`),
     Result: value(job.result),
     'Failed attempts': job.failures.map(failureText),
     Error: errorChainOf(job.error).flatMap((each, depth) => `${depth > 0 ? 'Caused by ' : ''}${stackOf(each)}`.split('\n')),
@@ -175,13 +181,16 @@ export function queueLimitsText(settings: JobQueueSettings): string {
   return limits.length === 0 ? '' : `The queue's limits: ${limits.join('; ')}.\n\n`
 }
 
-function stepText(step: ListedJob['steps'][number]): string {
-  if (step.outcome === 'timedOut') return `${shortened(step.name)}: timed out`
-
-  const outcome = step.error
-    ? `failed with ${titleOf(step.error).slice(0, maxLength.step)}`
-    : displayValue(step.value, maxLength.step)
-  return `${shortened(step.name)}: ${outcome}`
+function stepLines({ name, kind, outcome, startedAt, endedAt, dueAt, attempts: tries, text }: TimelineEntry): string[] {
+  const facts = [
+    kind,
+    startedAt !== undefined && timeText(startedAt),
+    startedAt !== undefined && endedAt !== undefined && `took ${durationText(Math.max(0, endedAt - startedAt))}`,
+    dueAt !== undefined && `until ${timeText(dueAt)}`,
+    tries !== undefined && countText(tries, 'attempt'),
+  ]
+  const summary = outcome === 'completed' ? text || outcome : `${outcome}${outcome === 'failed' ? ' with' : ''} ${text}`.trimEnd()
+  return [`${visibleName(name)}: ${summary}`, `  ${facts.filter(Boolean).join(', ')}`]
 }
 
 function failureText(failure: ListedJob['failures'][number]): string {

@@ -108,11 +108,17 @@ describe('the commands for jobs', () => {
     const child = String((await queue.get({ key: 'k' }))!.id)
 
     expect(await run('jobs', 'delayed', '/refunds')).toMatch(
-      new RegExp(`${child} +${parent.id} +the message 'approve' or 'reject' +${time}`),
+      new RegExp(`${child} +${parent.id} +decision +the message 'approve' or 'reject' +${time}`),
     )
     expect(await run('jobs', 'show', '/refunds', String(parent.id))).toMatch(
       /^waits +for 1 of 1 children since .*\nchildren +1: 1 unfinished$/m,
     )
+    expect(await run('jobs', 'awaiting', '/refunds', '--for', 'children')).toMatch(/1 of 1 children[^]*\n1 job\n/)
+    expect(await run('jobs', 'awaiting', '/refunds', '--search', 'REJECT')).toMatch(/'reject'[^]*\n1 job\n/)
+    expect(await run('jobs', 'unfinished', '/refunds', '--parent', String(parent.id))).toMatch(/decision[^]*\n1 job\n/)
+    expect(await run('jobs', 'cancel', '/refunds', String(parent.id), '--dry-run')).toMatch(/cancels 1 unfinished descendant\./)
+    expect(await run('jobs', 'show', '/refunds', String(parent.id))).toMatch(/: 1 of 1 added\n {4}adding children, .*, took /)
+
     expect(await run('jobs', 'send', '/refunds', child, 'aprove', '--key', 'a')).toContain("and waits for the message 'approve'")
     expect(await run('jobs', 'send', '/refunds', child, 'aprove', '--key', 'a')).toContain('nothing was sent')
     expect(await run('jobs', 'show', '/refunds', child)).toMatch(/^unread +1 message$/m)

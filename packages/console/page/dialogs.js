@@ -1,5 +1,5 @@
-/** @import { Query } from './types.ts' */
-import { element, input, render } from './elements.js'
+/** @import { Query, Wait } from './types.ts' */
+import { element, h, input, render } from './elements.js'
 
 /**
  * Lets the person edit a group's limits.
@@ -44,17 +44,35 @@ export async function askForAge(state) {
 }
 
 /**
- * Asks for the name and the value of a message.
- * @param {DOMStringMap} data of the job's button.
+ * Empties the dialog for a message to this wait. No name is picked, because the first is often the approval.
+ * @param {string} id
+ * @param {Wait} wait
+ * @param {readonly string[]} consequences
+ */
+export function prepareMessage(id, { step, messages }, consequences) {
+  const names = messages.map(({ name, encodedName }) =>
+    h('label', {}, h('input', { type: 'radio', name: 'message', value: encodedName, required: true }), name),
+  )
+  render(element('message-title'), `Send a message to job ${id}`)
+  render(
+    element('message-notes'),
+    [`It answers the wait '${step}'. A message is final, and can't be taken back.`, ...consequences].join(' '),
+  )
+  element('message-names').replaceChildren(h('legend', {}, 'Message'), ...names)
+  input('message-value').value = ''
+}
+
+/**
+ * Shows that dialog, with what the person has entered before.
+ * @param {string} problem why they are asked again, or ''.
  * @returns {Promise<Query | undefined>} undefined if they cancel.
  */
-export async function askForMessage({ id, name = '' }) {
-  render(element('message-title'), `Send a message to job ${id}`)
-  input('message-name').value = decodeURIComponent(name)
-  input('message-value').value = ''
+export async function askForMessage(problem) {
+  render(element('message-error'), problem !== '' && problem)
   if (!(await isSubmitted('message'))) return undefined
 
-  return { name: input('message-name').value, value: input('message-value').value }
+  const picked = /** @type {HTMLInputElement} */ (element('message-names').querySelector(':checked'))
+  return { name: decodeURIComponent(picked.value), value: input('message-value').value }
 }
 
 /** Shows a dialog until it is closed. @param {string} id */

@@ -1,5 +1,5 @@
-/** @import { GroupRow, JobRow, JobState, Preview, Query, Scope } from './types.ts' */
-import { askForAge, askForLimits, askForMessage } from './dialogs.js'
+/** @import { GroupRow, JobRow, JobState, Preview, Query, Scope, Wait } from './types.ts' */
+import { askForAge, askForLimits, askForMessage, prepareMessage } from './dialogs.js'
 import { element, h, render } from './elements.js'
 import { counted, visibleName } from './format.js'
 import { request, requestTimeout } from './requests.js'
@@ -18,6 +18,7 @@ const actions = {
 /** @type {Record<string, { label: string, question?: string }>} */
 const words = {
   retry: { label: 'Retry' },
+  retryFrom: { label: 'Retry' },
   promote: { label: 'Promote' },
   send: { label: 'Message' },
   requeue: { label: 'Requeue', question: 'Stop job # and run it again?' },
@@ -45,10 +46,9 @@ let noticeTimer
 /**
  * @param {string} path
  * @param {Pick<JobRow, 'id' | 'state' | 'atMostOnce' | 'wait' | 'isHeld'> & { stopReason?: JobRow['stopReason'] }} job
- * @param {boolean} isAlone whether the job has the page to itself. A list offers a message only to jobs that wait for one.
  */
-export function jobButtons(path, { id, state, stopReason, atMostOnce, wait, isHeld }, isAlone = false) {
-  const takesMessage = isAlone ? actions[state].includes('cancel') : wait !== undefined && wait.encodedName !== ''
+export function jobButtons(path, { id, state, stopReason, atMostOnce, wait, isHeld }) {
+  const takesMessage = wait !== undefined && wait.messages.length > 0
   const possible = [...(takesMessage ? ['send'] : []), ...actions[state]]
     .filter((action) => stopReason !== 'cancel' && action !== stopReason)
     .filter((action) => action !== 'promote' || (wait === undefined && !isHeld))
@@ -60,8 +60,8 @@ export function jobButtons(path, { id, state, stopReason, atMostOnce, wait, isHe
       {
         ...dataOf(action, { path }),
         'data-id': id,
-        'data-name': wait?.encodedName,
-        'data-key': `${action} ${id}`,
+        'data-wait': action === 'send' && JSON.stringify(wait),
+        'data-key': action === 'send' ? `send ${id} ${wait?.since} ${wait?.encodedStep}` : `${action} ${id}`,
         'aria-label': `${label} job ${id}`,
       },
       label,
@@ -70,15 +70,26 @@ export function jobButtons(path, { id, state, stopReason, atMostOnce, wait, isHe
 }
 
 /**
+ * @param {string} path
+ * @param {number} id
+ * @param {{ name: string, encodedName: string }} step
+ */
+export function retryFromButton(path, id, { name, encodedName }) {
+  const data = { ...dataOf('retryFrom', { path }), 'data-id': id, 'data-step': encodedName, 'data-label': name }
+  return h('button', { ...data, 'data-key': `retryFrom ${encodedName}`, 'aria-label': `Retry from ${name}` }, 'Retry from here')
+}
+
+/**
  * The buttons that act on all jobs of a tab.
  * @param {string} tab
  * @param {Scope} scope
  * @param {Record<JobState, number>} counts
+ * @param {number} awaiting how many of the delayed jobs wait for a message or for children, which no promotion ends.
  */
-export function bulkButtons(tab, scope, counts) {
+export function bulkButtons(tab, scope, counts, awaiting) {
   const possible = Object.entries(bulkActions).filter(([, { states }]) => states.includes(tab))
   return (
-    counts[/** @type {JobState} */ (tab)] > 0
+    counts[/** @type {JobState} */ (tab)] > (tab === 'delayed' ? awaiting : 0)
     && possible.map(([action, { label }]) =>
       h(action === 'clean' ? 'button' : 'button.primary', { ...dataOf(action, scope), 'data-state': tab }, label),
     )
@@ -140,6 +151,8 @@ export async function act(data) {
 
   let isSent = false
   try {
+    if (action === 'send') return await sendMessage(target, JSON.parse(data.wait ?? ''))
+
     const details = await (isBulk ? confirmBulk(target, data) : confirmSingle(data))
     if (details === undefined) return
 
@@ -149,9 +162,49 @@ export async function act(data) {
     const signal = isBulk ? null : AbortSignal.timeout(requestTimeout)
     notify(await request('jobs', { ...target, ...details }, { method: 'POST', signal }))
   } catch (error) {
-    const { message, status = 500 } = /** @type {Error & { status?: number }} */ (error)
-    const reason = message.trim().replace(/\.?$/, '.')
+    const { reason, status } = failureOf(error)
     notify(`${subject}: ${reason}${isSent && status >= 500 ? ' The change may or may not have been made.' : ''}`)
+  }
+}
+
+/** @param {unknown} error of a request. */
+function failureOf(error) {
+  const { message, status = 500 } = /** @type {Error & { status?: number }} */ (error)
+  return { reason: message.trim().replace(/\.?$/, '.'), status }
+}
+
+/** @param {Query} target @returns {Promise<string[]>} what else the action would do. */
+const consequencesOf = (target) => request('consequences', target, { signal: AbortSignal.timeout(requestTimeout) })
+
+/**
+ * Asks for a message to the wait that the person has seen, and asks again if it is invalid or its answer is lost.
+ * @param {Query} target
+ * @param {Wait} wait
+ */
+async function sendMessage(target, wait) {
+  prepareMessage(target.id, wait, await consequencesOf(target))
+  const address = { ...target, step: decodeURIComponent(wait.encodedStep), restarts: String(wait.restarts) }
+  // `randomUUID` is missing on pages without HTTPS.
+  const prefix = crypto.getRandomValues(new Uint32Array(4)).join('-')
+  /** @type {string[]} */
+  const tried = []
+
+  for (let message = await askForMessage(''); message !== undefined;) {
+    // Only the same message has the same key, so that another answer is never reported as delivered.
+    if (!tried.includes(JSON.stringify(message))) tried.push(JSON.stringify(message))
+    const key = `${prefix}-${tried.indexOf(JSON.stringify(message))}`
+
+    notify(`Message job ${target.id} …`, Infinity)
+    try {
+      const options = { method: 'POST', signal: AbortSignal.timeout(requestTimeout) }
+      return notify(await request('jobs', { ...address, ...message, key }, options))
+    } catch (error) {
+      const { reason, status } = failureOf(error)
+      if (status !== 400 && status < 500) throw error
+
+      notify('')
+      message = await askForMessage(status === 400 ? reason : `${reason} The message may have arrived. Sending it again is safe.`)
+    }
   }
 }
 
@@ -160,12 +213,19 @@ export async function act(data) {
  * @returns {Promise<Query | undefined>} further parameters of the request. Undefined: nothing is to be done.
  */
 async function confirmSingle(data) {
-  const { action = '', id = '' } = data
+  const { action = '', path = '', id = '', step, label } = data
   if (action === 'configureGroup') return askForLimits(data)
-  if (action === 'send') return askForMessage(data)
+  if (id === '') return {}
 
-  const { question } = words[action]
-  return question === undefined || confirm(question.replace('#', id)) ? {} : undefined
+  const consequences = await consequencesOf({ path, id, action: step === undefined ? action : 'retry' })
+  if (step !== undefined) {
+    const question = `Retry job ${id} from '${label}'? That step and all later ones run again.`
+    return confirm([question, ...consequences].join('\n\n')) ? { step: decodeURIComponent(step) } : undefined
+  }
+
+  const { label: verb, question } = words[action]
+  if (question === undefined && consequences.length === 0) return {}
+  return confirm([question?.replace('#', id) ?? `${verb} job ${id}?`, ...consequences].join('\n\n')) ? {} : undefined
 }
 
 /**

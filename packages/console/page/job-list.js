@@ -25,7 +25,8 @@ const summaryHeads = {
  * @param {State} state
  */
 export async function loadJobs(get, place, state) {
-  const { path, tab, group, search } = place
+  const { path, tab, group, parent, search, only } = place
+  const list = { message: 'awaitingMessage', children: 'awaitingChildren' }[only] ?? tab
   const target = element('jobs')
   const columns = jobColumns(path, tab, state)
   /** @type {(jobs: JobRow[], empty: string) => Element} */
@@ -44,20 +45,24 @@ export async function loadJobs(get, place, state) {
     if (isFirstSearch) render(target, jobs.length > 0 && tableOf(jobs, ''), h('p.empty', {}, 'Searching …'))
 
     /** @type {JobPage} */
-    const page = await get('jobs', { path, state: tab, group, search, ...next }, search === '' ? undefined : searchTimeout)
+    const page = await get(
+      'jobs',
+      { path, state: list, group, parent, search, ...next },
+      search === '' ? undefined : searchTimeout,
+    )
     jobs.push(...page.items)
     next = page.next
     skipsAttempts = page.skipsAttempts === true
   } while (search !== '' && next !== undefined && jobs.length < wanted)
 
-  const kind = `${place.after === '' ? '' : 'older '}${tab}`
-  const where = group === '' ? '' : ' in this group'
-  const empty = search === '' ? `No ${kind} jobs${where}.` : `No ${kind} job${where} contains this text.`
+  const kind = `${place.after === '' ? '' : 'older '}${tab === 'all' ? '' : `${tab} `}`
+  const where = `${parent === '' ? '' : ' of this parent'}${group === '' ? '' : ' in this group'}`
+  const empty = search === '' ? `No ${kind}jobs${where}.` : `No ${kind}job${where} contains this text.`
   const isWhole = place.after === '' && next === undefined
   const notes = [
     `${count(jobs.length)} found${isWhole ? '' : ' on this page'} at ${clock(startedAt)}.`,
     next !== undefined && ' Older jobs have not been searched yet.',
-    ' The search covers the first 4,000 characters of data and results.',
+    ' The search covers the first 4,000 characters of data and results, and only the steps that a row names.',
     skipsAttempts && ' It covers the errors of earlier attempts once the cluster is upgraded.',
   ]
   render(
@@ -88,6 +93,14 @@ export function stoppingBadge({ stopReason }) {
   return stopReason && [badge(labels[stopReason], 'warning'), ' ']
 }
 
+/** Where a workflow stands. @param {JobRow} job */
+function stepOf({ wait, failedStep, latestStep }) {
+  const failed = failedStep !== undefined && `Failed in '${failedStep}'`
+  const latest = latestStep && `${latestStep.isSleeping ? 'Sleeps in' : 'Latest step'} '${latestStep.name}'`
+  const texts = [wait && `In '${wait.step}'`, failed, latest].filter(Boolean)
+  return texts.length > 0 && h('span.clip.quiet', {}, texts.join(' · '))
+}
+
 /**
  * @param {string} path
  * @param {string} tab
@@ -105,6 +118,8 @@ function jobColumns(path, tab, state) {
   ]
   /** @param {JobRow} job */
   const summary = (job) => [
+    (tab === 'all' || tab === 'unfinished') && h('span.clip', {}, badge(job.state)),
+    stepOf(job),
     tab === 'active'
       ? h('span.clip', {}, stoppingBadge(job), workerOf(job, state))
       : job.error !== undefined && h('span.clip', {}, job.error),
@@ -122,7 +137,7 @@ function jobColumns(path, tab, state) {
     { head: 'Job', style: 'name', cell: link },
     { head: summaryHeads[tab] ?? 'Data', style: 'summary', cell: summary },
     { head: 'Attempts', style: 'number.wide', cell: ({ attemptsMade }) => count(attemptsMade) },
-    { head: tab === 'delayed' || tab === 'retrying' ? 'Due' : 'Since', style: 'number.time', cell: time },
+    { head: ['delayed', 'retrying', 'awaiting'].includes(tab) ? 'Due' : 'Since', style: 'number.time', cell: time },
     { head: '', style: 'actions', cell: (job) => !state.isReadOnly && jobButtons(path, job) },
   ]
 }

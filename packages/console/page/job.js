@@ -4,6 +4,7 @@ import { count, dateAndClock, duration, linkTo, relative, visibleName } from './
 import { jobButtons } from './job-actions.js'
 import { stoppingBadge, workerOf } from './job-list.js'
 import { Latest } from './requests.js'
+import { timelineOf } from './timeline.js'
 
 /** @type {Record<string, Tone>} */
 const tones = { active: 'accent', retrying: 'warning', completed: 'good', failed: 'bad' }
@@ -19,13 +20,18 @@ const requests = new Latest(element('job-view'))
  * @param {Query} parameters
  * @param {boolean} isNew whether the person has just come here, or has changed the job.
  */
-export function showJob(state, { path = '', id = '' }, isNew) {
-  requests.turnTo({ path, id })
+export function showJob(state, { path = '', id = '', after = '' }, isNew) {
+  requests.turnTo({ path, id, after })
   requests.refresh({ isNew }, async (get) => {
-    const job = await get('job', { path, id })
+    const job = await get('job', { path, id, after })
     const queue = h('a', { href: linkTo('queue', { path, tab: job?.state ?? 'failed' }) }, visibleName(path))
     const trail = h('p.trail', {}, h('a', { href: '#queues' }, 'Jobs'), ' › ', queue)
-    const gone = h('section.card', {}, h('p.empty', {}, `The queue has no job ${id}. It was removed or is no longer kept.`))
+    const children = h('a', { href: linkTo('queue', { path, tab: 'all', parent: id }) }, 'Look for its children')
+    const gone = h(
+      'section.card',
+      {},
+      h('p.empty', {}, `The queue has no job ${id}. It was removed or is no longer kept. `, children),
+    )
     render(element('job-view'), trail, job === null ? gone : pageOf(path, job, state))
   })
 }
@@ -36,7 +42,7 @@ export function showJob(state, { path = '', id = '' }, isNew) {
  * @param {State} state
  */
 function pageOf(path, job, state) {
-  const { id, name, errors, data, result, progress, steps, failures, decodeFailure } = job
+  const { id, name, errors, data, result, progress, timeline, messages, failures, decodeFailure } = job
   const title = h(
     'h1',
     {},
@@ -46,15 +52,10 @@ function pageOf(path, job, state) {
     badge(job.state, tones[job.state]),
     stoppingBadge(job),
   )
-  /** @type {Column<JobDetails['steps'][number]>[]} */
-  const stepColumns = [
-    { head: 'Step', style: 'name', cell: (step) => step.name },
-    { head: 'Stored value', style: 'grow', cell: ({ value }) => h('code', {}, value) },
-  ]
   /** @type {Column<NonNullable<JobDetails['cleanups']>[number]>[]} */
   const cleanupColumns = [
-    { head: 'Step', style: 'name', cell: ({ step }) => step },
-    { head: 'Job', style: 'grow', cell: (cleanup) => jobLink(path, cleanup.id) ?? 'added if this job fails or is cancelled' },
+    { head: 'Step', style: 'grow', cell: ({ step }) => step },
+    { head: 'Job', style: 'wrap', cell: (cleanup) => jobLink(path, cleanup.id) ?? 'added if this job fails or is cancelled' },
   ]
   const cards = [
     errors.length > 0 && card(job.state === 'completed' ? 'Why the result was not kept' : 'Last error', errors.map(errorOf)),
@@ -65,12 +66,13 @@ function pageOf(path, job, state) {
     Object.entries({ Data: data, Result: result, Progress: progress }).map(
       ([head, text]) => text !== undefined && card(head, h('pre', {}, text)),
     ),
-    steps.length > 0 && card('Finished steps', table(stepColumns, steps)),
+    timeline.length > 0 && card('Timeline', timelineOf(path, job, state)),
+    messages.length > 0 && card('Unread messages', h('pre', {}, messages.join('\n'))),
     job.cleanups && card('Clean-ups', table(cleanupColumns, job.cleanups)),
     failures.length > 0 && card('Failed attempts', table(failureColumns(state), failures.toReversed())),
   ]
   return [
-    h('div.heading', {}, title, h('div.actions', {}, !state.isReadOnly && jobButtons(path, job, true))),
+    h('div.heading', {}, title, h('div.actions', {}, !state.isReadOnly && jobButtons(path, job))),
     h('div.columns', {}, h('div.stack', {}, cards), card('Details', h('dl', {}, detailsOf(path, job, state)))),
   ]
 }
@@ -86,6 +88,25 @@ const card = (title, content) => h('section.card', { 'aria-label': title }, h('h
  * @param {number | undefined} id
  */
 const jobLink = (path, id) => (id === undefined ? undefined : h('a', { href: linkTo('job', { path, id: String(id) }) }, `#${id}`))
+
+/**
+ * The counts of a job's children, as links to them. A duplicate is no job of its own.
+ * @param {string} path
+ * @param {JobDetails} job
+ */
+function childLinks(path, { id, state, childCounts }) {
+  if (childCounts === undefined) return undefined
+
+  /** @type {(tab: string, text: string) => Element} */
+  const link = (tab, text) => h('div', {}, h('a', { href: linkTo('queue', { path, tab, parent: String(id) }) }, text))
+  const ends = /** @type {const} */ (['unfinished', 'failed', 'completed', 'cancelled'])
+  return [
+    link('all', `${count(childCounts.total)} in all`),
+    ends.map((end) => childCounts[end] > 0 && link(end, `${count(childCounts[end])} ${end}`)),
+    childCounts.duplicate > 0 && h('div', {}, `${count(childCounts.duplicate)} duplicate`),
+    state === 'completed' && childCounts.unfinished + childCounts.failed > 0 && detail('when this job completed'),
+  ]
+}
 
 /**
  * The error of an attempt, or one of its causes.
@@ -135,7 +156,7 @@ function detailsOf(path, job, state) {
     'Waits since': time(job.wait?.since),
     'Unread messages': job.unreadMessages && count(job.unreadMessages),
     Parent: jobLink(path, job.parent),
-    Children: job.children,
+    Children: childLinks(path, job),
     'Clean-up of': jobLink(path, job.cleanupOf),
     Restarts: job.restarts && count(job.restarts),
     // JSON has no Infinity.

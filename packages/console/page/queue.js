@@ -31,13 +31,21 @@ let pointerMovedAt = 0
  * @param {boolean} isNew whether the person has just come here, or has changed a job.
  */
 export function showQueue(state, parameters, isNew) {
-  const { path = '', tab = 'failed', group = '', search = '', only = '', after = '' } = parameters
+  const { path = '', tab = 'failed', group = '', parent = '', search = '', only = '', after = '' } = parameters
   const isJobList = tab !== 'groups' && tab !== 'schedules'
-  const place = { path, tab, group: isJobList ? group : '', search: search.trim(), only: tab === 'groups' ? only : '', after }
+  const place = {
+    path,
+    tab,
+    group: isJobList ? group : '',
+    parent: isJobList ? parent : '',
+    search: search.trim(),
+    only: tab === 'groups' || tab === 'awaiting' ? only : '',
+    after,
+  }
 
   render(element('queue-title'), visibleName(path))
   render(element('group-kinds'), tab === 'groups' && kindLinks(only))
-  parentOf('search').hidden = tab === 'schedules' || place.only !== ''
+  parentOf('search').hidden = tab === 'schedules' || (tab === 'groups' && only !== '')
   input('group').hidden = !isJobList
   input('search').placeholder = isJobList ? 'Search id, error, data …' : 'Name begins with …'
   input('search').ariaLabel = isJobList ? 'Search jobs' : 'Search groups'
@@ -67,10 +75,13 @@ export function showQueue(state, parameters, isNew) {
   const isHeld = Date.now() - pointerMovedAt < holdTimeout && element('jobs').querySelector('.actions:hover') !== null
   if (isHeld && !isNew) return
 
-  listRequests.refresh({ isNew, isCostly: isJobList && place.search !== '' }, (get) => {
-    if (tab === 'groups') return loadGroups(get, place, state)
-    return tab === 'schedules' ? loadSchedules(get, place, state) : loadJobs(get, place, state)
-  })
+  listRequests.refresh(
+    { isNew, isCostly: isJobList && (place.search !== '' || place.parent !== '' || tab === 'awaiting') },
+    (get) => {
+      if (tab === 'groups') return loadGroups(get, place, state)
+      return tab === 'schedules' ? loadSchedules(get, place, state) : loadJobs(get, place, state)
+    },
+  )
 }
 
 /** Ends a search that is under way. */
@@ -89,8 +100,11 @@ function revealTab() {
  * @param {Query} place
  * @param {State} state
  */
-function showTabs({ path, tab, group, search }, state) {
-  const counts = head?.group ?? head
+function showTabs({ path, tab, group, parent, search, only }, state) {
+  // The queue's counts and bulk actions would seem to mean only these children.
+  const counts = parent === '' ? (head?.group ?? head) : undefined
+  const awaiting = counts && head?.awaiting
+  const awaitingTotal = awaiting && awaiting.message + awaiting.children
   /** @type {(name: string, filters?: Query, jobs?: number) => Element} */
   const link = (name, filters, jobs) => {
     const number = jobs !== undefined && badge(count(jobs), (jobs > 0 && countTones[name]) || '')
@@ -103,18 +117,51 @@ function showTabs({ path, tab, group, search }, state) {
       number,
     )
   }
-  const filters = { group, search: tab === 'groups' ? '' : search }
+  const filters = { group, parent, search: tab === 'groups' ? '' : search }
   const ofStates = states.map((name) => link(name, filters, counts?.[name]))
-  render(element('queue-tabs'), ofStates, link('groups'), link('schedules'))
+  const ofFamily = parent !== '' && [link('all', filters), link('unfinished', filters)]
+  const ofWaits = (tab === 'awaiting' || parent !== '' || (awaitingTotal ?? 0) > 0) && link('awaiting', filters, awaitingTotal)
+  const afterDelayed = states.indexOf('delayed') + 1
+  const ofQueue = parent === '' && [link('groups'), link('schedules')]
+  render(element('queue-tabs'), ofFamily, ofStates.slice(0, afterDelayed), ofWaits, ofStates.slice(afterDelayed), ofQueue)
+  render(element('wait-kinds'), tab === 'awaiting' && waitLinks(only, awaiting))
+  render(element('family'), parent !== '' && familyNote(path, parent))
 
   // Beside the results of a search, "all" would seem to mean only these.
   const mayActOnAll = counts !== undefined && search === '' && !state.isReadOnly
-  render(element('queue-actions'), mayActOnAll && bulkButtons(tab, { path, group: head?.group }, counts))
+  render(element('queue-actions'), mayActOnAll && bulkButtons(tab, { path, group: head?.group }, counts, awaitingTotal ?? 0))
   render(element('group-facts'), head?.group && groupFactsOf(path, head.group, head.noJobs, state))
 
   const limits = head && `The queue's limits: ${head.limits.join(' · ') || 'none'}.`
   render(element('queue-limits'), (tab === 'groups' || group !== '') && limits)
   render(element('limits-of-queue'), limits)
+}
+
+/**
+ * @param {string} only
+ * @param {QueueHead['awaiting'] | undefined} counts
+ */
+function waitLinks(only, counts) {
+  /** @type {(kind: string, label: string, jobs?: number) => Element} */
+  const link = (kind, label, jobs) =>
+    h(
+      'a',
+      { href: linkWith({ only: kind }), 'aria-current': kind === only && 'page' },
+      label,
+      ' ',
+      jobs !== undefined && badge(count(jobs)),
+    )
+  return [link('', 'Anything'), link('message', 'A message', counts?.message), link('children', 'Children', counts?.children)]
+}
+
+/**
+ * @param {string} path
+ * @param {string} parent
+ */
+function familyNote(path, parent) {
+  const link = h('a', { href: linkTo('job', { path, id: parent }) }, `#${parent}`)
+  const whole = h('a', { href: linkTo('queue', { path }) }, 'Show the whole queue')
+  return h('span', {}, 'Only the children of ', link, ' that the queue still keeps. ', whole)
 }
 
 /**

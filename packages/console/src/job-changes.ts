@@ -1,6 +1,14 @@
 import type { DistributedJobQueue, JobInfo, JobState } from '@copycat/resources-jobs'
-import { obstacles, promoteRefusal, retryRefusal, sentText, stopOutcome } from '@copycat/resources-jobs/internal'
-import { checkInteger, ConfigurationError } from '@copycat/utils'
+import {
+  glanceAt,
+  hasSwitchedTo,
+  obstacles,
+  promoteRefusal,
+  retryRefusal,
+  sentText,
+  stopOutcome,
+} from '@copycat/resources-jobs/internal'
+import { checkInteger, ConfigurationError, CopycatError } from '@copycat/utils'
 import { parseExactJson } from '@copycat/utils/internal'
 import { configureGroup, scopeOf, setPaused } from './group-changes.ts'
 import type { RequestQuery } from './request-query.ts'
@@ -37,6 +45,7 @@ const changes: Readonly<Record<string, Change>> = {
   resume: (queue, parameters) => setPaused(queue, parameters, false),
   configureGroup,
   send,
+  retryFrom,
 }
 
 /**
@@ -77,15 +86,33 @@ async function changeOne(queue: DistributedJobQueue, parameters: RequestQuery): 
   const { method, done } = jobActions[action]
   const id = parameters.number('id')
 
-  const before = await queue.get(id)
+  const before = await peek(queue, id)
   if (action === 'requeue' && before?.atMostOnce === true)
     return [`Job ${id} was not changed. It is atMostOnce, so it would fail instead of running again.`]
-  if (!(await queue[method](id))) return [refusalText(id, method, before)]
+  if (!(await queue[method](id))) return [refusalText(id, method, await queue.get(id))]
 
-  const outcome = method === 'cancel' || method === 'requeue' ? stopOutcome(method, await queue.get(id)) : undefined
+  const outcome = method === 'cancel' || method === 'requeue' ? stopOutcome(method, await peek(queue, id)) : undefined
   const willRun = action === 'retry' || action === 'promote' || action === 'requeue'
   const notes = willRun ? await obstacles(queue, before?.group === undefined ? [] : [before.group]) : []
   return [outcome ?? `Job ${id} ${done}.`, ...notes]
+}
+
+async function retryFrom(queue: DistributedJobQueue, parameters: RequestQuery): Promise<string[]> {
+  const id = parameters.number('id')
+  const before = await peek(queue, id)
+  try {
+    if (!(await queue.retry(id, { from: parameters.text('step') }))) return [refusalText(id, 'retry', undefined)]
+  } catch (error) {
+    if (!CopycatError.is(error, 'COPYCAT_APPLICATION') || error.outcome !== 'not-applied') throw error
+    return [`Nothing was changed: ${error.message}.`]
+  }
+  return [`Job ${id} was requeued.`, ...(await obstacles(queue, before?.group === undefined ? [] : [before.group]))]
+}
+
+/** The job without its earlier steps. */
+async function peek(queue: DistributedJobQueue, id: number): Promise<JobInfo<unknown, unknown> | undefined> {
+  const found = await glanceAt(queue, id)
+  return found?.job
 }
 
 function refusalText(id: number, method: string, job: JobInfo<unknown, unknown> | undefined): string {
@@ -98,10 +125,20 @@ function refusalText(id: number, method: string, job: JobInfo<unknown, unknown> 
 async function send(queue: DistributedJobQueue, parameters: RequestQuery): Promise<string[]> {
   const id = parameters.number('id')
   const step = parameters.optionalText('step')
-  const { isNew } = await queue.send(id, parameters.text('name'), messageValueOf(parameters), { step })
+  const value = messageValueOf(parameters)
+
+  // The queue knows a wait only by its name, which the job's next run may use again. Before revision 4, it can't address one.
+  const canAddress = hasSwitchedTo(queue, 'handlersEndWaits')
+  const before = parameters.has('restarts') ? await peek(queue, id) : undefined
+  if (before && ((before.restarts ?? 0) !== parameters.number('restarts') || (!canAddress && before.waitsFor?.step !== step)))
+    return [`Nothing was sent now, because that wait of job ${id} is over.`]
+
+  const options = { key: parameters.optionalText('key'), step: canAddress || before === undefined ? step : undefined }
+  const { isNew } = await queue.send(id, parameters.text('name'), value, options)
+  if (!isNew) return [`Job ${id} already has this message, so it was not sent again.`]
 
   // The message is stored, and must not be reported as failed.
-  const job = await queue.get(id).catch(() => undefined)
+  const job = await peek(queue, id).catch(() => undefined)
   const notes = job?.state === 'waiting' ? await obstacles(queue, job.group === undefined ? [] : [job.group]) : []
   return [sentText(id, isNew, job), ...notes]
 }

@@ -1,10 +1,15 @@
 import type { JobGroup, JobInfo, ScheduleInfo } from '@copycat/resources-jobs'
 import {
+  childCountsOf,
   childrenText,
   errorChainOf,
   framesOf,
+  type glanceAt,
   isHeldCleanup,
   mayHaveDroppedData,
+  messageText,
+  type TimelineEntry,
+  timelineOf,
   titleOf,
   waitText,
 } from '@copycat/resources-jobs/internal'
@@ -16,6 +21,20 @@ import { line, lines, shortName, wholeLine, wholeName } from './printable.ts'
 
 type AnyJob = JobInfo<unknown, unknown>
 
+type Glance = NonNullable<Awaited<ReturnType<typeof glanceAt>>>
+
+/** The wait that a job is in. What a request must name exactly is also encoded as in a URL. */
+interface WaitView {
+  readonly text: string
+  readonly step: string
+  readonly encodedStep: string
+  readonly since: number
+  /** The messages that would end the wait. */
+  readonly messages: readonly { readonly name: string; readonly encodedName: string }[]
+  /** How often the job had restarted, because its next run may have a wait of the same name. */
+  readonly restarts: number
+}
+
 /** What a job's row and its page both have. */
 interface JobLabels {
   readonly name: string | undefined
@@ -24,13 +43,11 @@ interface JobLabels {
   readonly encodedGroup: string | undefined
   readonly mayHaveDroppedData: boolean
   readonly atMostOnce: boolean
-  /** What the job waits for. `encodedName` is the first message that would end the wait, encoded as in a URL. */
-  readonly wait:
-    | { readonly text: string; readonly step: string; readonly since: number; readonly encodedName: string }
-    | undefined
+  readonly wait: WaitView | undefined
   readonly parent: number | undefined
   readonly children: string | undefined
   readonly cleanupOf: number | undefined
+  readonly failedStep: string | undefined
   /** Whether the job is a clean-up that waits for those before it. */
   readonly isHeld: boolean
 }
@@ -38,6 +55,7 @@ interface JobLabels {
 /** A job in a list. */
 export interface JobRow extends JobLabels, Pick<AnyJob, 'id' | 'state' | 'since' | 'attemptsMade' | 'dueAt' | 'session'> {
   readonly stopReason: AnyJob['stopReason']
+  readonly latestStep: { readonly name: string; readonly isSleeping: boolean } | undefined
   readonly error: string | undefined
   readonly data: string | undefined
   readonly result: string | undefined
@@ -46,7 +64,12 @@ export interface JobRow extends JobLabels, Pick<AnyJob, 'id' | 'state' | 'since'
 /** A job on its own page. */
 export interface JobDetails
   extends JobLabels, Omit<AnyJob, 'error' | 'schedule' | 'decodeFailure' | 'waitsFor' | 'steps' | 'messages' | keyof JobLabels> {
-  readonly steps: readonly { readonly name: string; readonly value: string }[]
+  readonly timeline: readonly (TimelineEntry & { readonly encodedName: string })[]
+  /** How many steps come before those of the timeline. */
+  readonly earlierSteps: number
+  readonly childCounts: AnyJob['children']
+  /** The first of the unread messages. */
+  readonly messages: readonly string[]
   readonly data: string | undefined
   readonly result: string | undefined
   readonly progress: string | undefined
@@ -65,11 +88,12 @@ export interface GroupRow extends Omit<JobGroup, 'concurrency'> {
   readonly concurrency: number | 'unlimited' | null
 }
 
-/** Maximum characters shown for a value in the job list, for a step's value, and for a value on the job's own page. */
-const maxLength = { row: 300, step: 2_000, page: 20_000 } as const
+/** Maximum characters shown for a value in the job list, and for a value on the job's own page. */
+const maxLength = { row: 300, page: 20_000 } as const
 
 export function jobRow(job: AnyJob): JobRow {
   const { id, state, since, attemptsMade, dueAt, session, stopReason, error, result, decodeFailure } = job
+  const step = job.steps.at(-1)
   return {
     id,
     state,
@@ -79,14 +103,15 @@ export function jobRow(job: AnyJob): JobRow {
     session,
     stopReason,
     ...labelsOf(job, shortName),
+    latestStep: step && { name: shortName(step.name), isSleeping: state === 'delayed' && step.outcome === 'unfinished' },
     error: ifPresent(error, (present) => line(titleOf(present))),
     data: ifPresent(keptDataOf(job), valueLine) ?? ifPresent(decodeFailure, () => 'cannot be decoded here'),
     result: ifPresent(result, valueLine),
   }
 }
 
-export function jobDetails(whole: AnyJob): JobDetails {
-  const { error, decodeFailure, waitsFor: _waitsFor, messages: _messages, ...job } = whole
+export function jobDetails({ job: whole, firstStep, hasLaterSteps }: Glance): JobDetails {
+  const { error, decodeFailure, waitsFor: _waitsFor, steps: _steps, messages = [], ...job } = whole
   const block = (value: unknown): string => lines(displayValue(value, maxLength.page, 2))
   return {
     ...job,
@@ -97,12 +122,16 @@ export function jobDetails(whole: AnyJob): JobDetails {
     data: ifPresent(keptDataOf(whole), block),
     result: ifPresent(job.result, block),
     progress: ifPresent(job.progress, block),
-    steps: job.steps.map(({ name, value, error }) => ({
-      name: shortName(name),
-      value: error ? `failed with ${line(titleOf(error))}` : escapeControls(displayValue(value, maxLength.step)),
+    timeline: timelineOf(whole, !hasLaterSteps).map((entry) => ({
+      ...entry,
+      name: wholeName(entry.name),
+      encodedName: encodeURIComponent(entry.name),
+      text: wholeLine(entry.text),
     })),
-    ...(job.failedStep !== undefined && { failedStep: wholeName(job.failedStep) }),
-    ...(job.cleanups && { cleanups: job.cleanups.map(({ step, id }) => ({ step: shortName(step), id })) }),
+    earlierSteps: firstStep,
+    childCounts: childCountsOf(whole),
+    messages: messages.map((message) => wholeLine(messageText(message))),
+    ...(job.cleanups && { cleanups: job.cleanups.map(({ step, id }) => ({ step: wholeName(step), id })) }),
     failures: job.failures.map((failure) => ({ ...failure, error: wholeLine(failure.error) })),
     errors: errorChainOf(error).map((each) => ({
       title: lines(titleOf(each)),
@@ -137,12 +166,15 @@ function labelsOf(job: AnyJob, format: (text: string) => string): JobLabels {
     wait: job.waitsFor && {
       text: waitText(job)!,
       step: format(job.waitsFor.step),
+      encodedStep: encodeURIComponent(job.waitsFor.step),
       since: job.waitsFor.since,
-      encodedName: encodeURIComponent(job.waitsFor.names[0] ?? ''),
+      messages: job.waitsFor.names.map((name) => ({ name: format(name), encodedName: encodeURIComponent(name) })),
+      restarts: job.restarts ?? 0,
     },
     parent: job.parent,
     children: childrenText(job),
     cleanupOf: job.cleanupOf,
+    failedStep: ifPresent(job.failedStep, format),
     isHeld: isHeldCleanup(job),
   }
 }

@@ -1,5 +1,17 @@
-import type { DistributedJobQueue, JobCounts, JobState, ScheduleInfo } from '@copycat/resources-jobs'
-import { findGroup, groupsFrom, hasJobs, hasSwitchedTo, queueLimitsOf, similarGroups } from '@copycat/resources-jobs/internal'
+import type { DistributedJobQueue, JobCounts, ScheduleInfo } from '@copycat/resources-jobs'
+import {
+  consequencesOf,
+  findGroup,
+  glanceAt,
+  groupsFrom,
+  hasJobs,
+  hasSwitchedTo,
+  type ListName,
+  listRows,
+  queueLimitsOf,
+  similarGroups,
+} from '@copycat/resources-jobs/internal'
+import { checkInteger } from '@copycat/utils'
 import { bulkChangeOf } from './job-changes.ts'
 import { type GroupRow, groupRow, type JobDetails, jobDetails, type JobRow, jobRow, scheduleRow } from './job-views.ts'
 import { shortName } from './printable.ts'
@@ -10,6 +22,8 @@ import type { QueueSession } from './queue-session.ts'
 export interface QueueHead extends JobCounts {
   /** Present if the request names a group. */
   readonly group?: GroupRow
+  /** How many jobs of that group, or else of the queue, wait for a message or for children. */
+  readonly awaiting: { readonly message: number; readonly children: number }
   /** Present if that group has no jobs. `isKnown`: it has settings. */
   readonly noJobs?: { readonly isKnown: boolean; readonly similar: readonly Pick<GroupRow, 'name' | 'encodedName'>[] }
   /** The limits of the queue, in phrases. */
@@ -19,6 +33,8 @@ export interface QueueHead extends JobCounts {
 type GroupKind = NonNullable<Parameters<DistributedJobQueue['groups']>[0]>['only']
 
 const pageSize = 50
+
+const stepsPerPage = 100
 
 const emptyGroup = {
   ...{ waiting: 0, delayed: 0, retrying: 0, active: 0, completed: 0, failed: 0, cancelled: 0 },
@@ -39,11 +55,15 @@ export class JobsApi {
    */
   async jobs(parameters: RequestQuery, signal: AbortSignal): Promise<Page<JobRow> & { readonly skipsAttempts?: true }> {
     const queue = await this.session.queue(parameters.text('path'))
-    const state = parameters.text('state') as JobState
-    const filter = { group: parameters.optionalText('group'), search: parameters.optionalText('search') }
+    const state = parameters.text('state') as ListName
+    const filter = {
+      group: parameters.optionalText('group'),
+      parent: parameters.optionalNumber('parent'),
+      search: parameters.optionalText('search'),
+    }
 
     const after = parameters.optionalNumber('after')
-    const { jobs, next } = await queue.list(state, { ...filter, after, limit: pageSize, reverse: true, signal })
+    const { jobs, next } = await listRows(queue, state, { ...filter, after, limit: pageSize, reverse: true, signal })
     const skipsAttempts = filter.search !== undefined && !hasSwitchedTo(queue, 'failureCauses')
     return {
       items: jobs.map(jobRow),
@@ -56,7 +76,10 @@ export class JobsApi {
     const queue = await this.session.queue(parameters.text('path'))
     const name = parameters.optionalText('group')
     const [counts, settings] = await Promise.all([queue.counts(), queue.settings()])
-    const head = { ...counts, limits: queueLimitsOf(settings) }
+    const scoped =
+      name !== undefined && counts.awaitingMessage + counts.awaitingChildren > 0 ? await queue.counts({ group: name }) : counts
+    const awaiting = { message: scoped.awaitingMessage, children: scoped.awaitingChildren }
+    const head = { ...counts, awaiting, limits: queueLimitsOf(settings) }
     if (name === undefined) return head
 
     const found = await findGroup(queue, name)
@@ -76,11 +99,20 @@ export class JobsApi {
     return { count, extent: { last: String(last), enteredBy: String(enteredBy) } }
   }
 
-  /** Null: the queue does not have this job. */
+  /** What else an action on one job would do, in sentences. */
+  async consequences(parameters: RequestQuery): Promise<string[]> {
+    const queue = await this.session.queue(parameters.text('path'))
+    return consequencesOf(queue, parameters.number('id'), parameters.text('action'))
+  }
+
+  /** The job with its latest steps, or with those before the step number `after`. Null: the queue does not have this job. */
   async job(parameters: RequestQuery): Promise<JobDetails | null> {
     const queue = await this.session.queue(parameters.text('path'))
-    const job = await queue.get(parameters.number('id'))
-    return job === undefined ? null : jobDetails(job)
+    const before = parameters.optionalNumber('after') ?? 0
+    checkInteger('after', before, 0)
+
+    const found = await glanceAt(queue, parameters.number('id'), stepsPerPage, before)
+    return found === undefined ? null : jobDetails(found)
   }
 
   /** The groups whose names begin with `search`, in the order of their names, or else those that `only` selects. */

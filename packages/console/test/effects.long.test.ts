@@ -53,6 +53,7 @@ describe.skipIf(executablePath === undefined)(
       await page.getByRole('link', { name: `#${child.id}` }).click()
       await page.getByText("the message 'approve' or 'reject', in the step 'decision'").waitFor()
       await click(page, `Message job ${child.id}`)
+      await page.getByLabel('approve').check()
       await page.getByLabel('Value').fill('{"by":"ada"}')
       await checkLayout(page, 'message')
       await click(page, 'Send')

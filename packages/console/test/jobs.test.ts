@@ -77,7 +77,7 @@ it('shows what a job waits for, and sends it a message', async () => {
   const { id } = await mails.add('refund')
   await vi.waitFor(async () => expect(await mails.counts()).toMatchObject({ awaitingMessage: 1 }))
 
-  const wait = { text: expect.not.stringContaining('\u001b'), step: 'decision', encodedName: 'approve%1B' }
+  const wait = { text: expect.not.stringContaining('\u001b'), step: 'decision', messages: [{ encodedName: 'approve%1B' }] }
   expect(await get('jobs?path=/mails&state=delayed')).toMatchObject({ items: [{ id, wait }] })
   expect(await get(`job?path=/mails&id=${id}`)).toMatchObject({ wait })
 

@@ -104,7 +104,10 @@ describe.skipIf(executablePath === undefined)(`the page${skipped}`, { timeout: 2
     await stackFrames.first().waitFor()
     await page.getByText('Caused by Error: <b>refused</b>', { exact: true }).waitFor()
     await page.getByText('"to": "last@example.org"').waitFor()
-    await page.getByRole('row', { name: 'render {"subject":"Your receipt"}' }).waitFor()
+    await page
+      .getByRole('listitem')
+      .filter({ hasText: /^render completed.*{"subject":"Your receipt"}/ })
+      .waitFor()
     await checkLayout(page, 'job')
 
     // Once the cause is repaired, a retry completes the job.

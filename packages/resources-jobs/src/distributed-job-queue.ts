@@ -7,7 +7,7 @@ import {
   type WaitOptions,
 } from '@copycat/core'
 import { batchMeter, callRules, decodeField, readRules } from '@copycat/kit'
-import type { Command } from '@copycat/protocol'
+import type { Command, Query } from '@copycat/protocol'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkList, checkOptions, ConfigurationError, CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 import type { JobPrecondition } from './client/attempt.ts'
@@ -538,6 +538,11 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
         parts.onCommit(() => attempt.onCommitted())
       },
     }
+  }
+
+  /** For the console and the `copycat` command, which have lists of their own. */
+  '~query'<Result>(query: Query<Result>, options?: ReadOptions): Promise<Result> {
+    return this.submit(query, options)
   }
 
   /** What `retryAll`, `promoteAll` or `clean` does, for the console and the `copycat` command, which count the jobs first. */

@@ -8,7 +8,12 @@ export { isHeldCleanup, promoteRefusal, retryRefusal } from './operator/cleanup-
 export { hasSwitchedTo, obstacles, orderedGroupsText, queueLimitsOf, stopOutcome, untilStopped } from './operator/effects.ts'
 export { findGroup, groupsFrom, hasJobs, noJobsText, similarGroups } from './operator/group-lookup.ts'
 export { visibleName } from './operator/visible-name.ts'
-export { childrenText, sentText, waitText } from './operator/workflow-texts.ts'
+export { consequencesOf } from './operator/consequences.ts'
+export { glanceAt, listRows } from './operator/job-lookup.ts'
+export type { ListName } from './operator/job-lookup.ts'
+export { messageText, timelineOf } from './operator/timeline.ts'
+export type { TimelineEntry } from './operator/timeline.ts'
+export { childCountsOf, childrenText, sentText, waitText } from './operator/workflow-texts.ts'
 
 // `@copycat/metrics` counts and traces jobs through this channel.
 export { jobsChannel } from './jobs-channel.ts'

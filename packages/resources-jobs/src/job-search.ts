@@ -6,10 +6,23 @@ const maxSearchedLength = 4_000
 
 type SearchedJob = Pick<JobInfo<unknown, unknown>, 'id' | 'name' | 'key' | 'group' | 'error' | 'failures' | 'data' | 'result'>
 
-/** Whether the id (also as `#7`), name, key, group, errors, data or result of a job contains `text`, in any case. */
-export function containsText({ id, name, key, group, error, failures, data, result }: SearchedJob, text: string): boolean {
+/** What the row of a workflow shows. Only the latest of the steps is searched. */
+export interface WorkflowLabels {
+  readonly parent?: number | undefined
+  readonly cleanupOf?: number | undefined
+  readonly waitsFor?: { readonly step: string; readonly names: readonly string[] } | undefined
+  readonly failedStep?: string | undefined
+  readonly steps?: readonly { readonly name: string }[]
+}
+
+/** Whether the id (also as `#7`), name, key, group, errors, data, result or labels of a job contain `text`, in any case. */
+export function containsText(job: SearchedJob & WorkflowLabels, text: string): boolean {
+  const { id, name, key, group, error, failures, data, result, parent, cleanupOf, waitsFor, failedStep, steps } = job
   const wanted = text.toLowerCase()
-  const texts = [`#${id}`, name, key, group, ...errorChainOf(error).map(titleOf), ...failures.map((failure) => failure.error)]
+  const ids = [id, parent, cleanupOf].map((each) => (each === undefined ? undefined : `#${each}`))
+  const labels = [waitsFor?.step, ...(waitsFor?.names ?? []), failedStep, steps?.at(-1)?.name]
+  const errors = [...errorChainOf(error).map(titleOf), ...failures.map((failure) => failure.error)]
+  const texts = [...ids, name, key, group, ...labels, ...errors]
   if (texts.some((each) => each?.toLowerCase().includes(wanted) === true)) return true
 
   // The text may be part of a string, which is printed with escapes, or be copied from a value as it is printed on several lines.

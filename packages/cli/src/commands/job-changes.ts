@@ -1,5 +1,12 @@
 import type { DistributedJobQueue, JobFilter, JobInfo, JobState } from '@copycat/resources-jobs'
-import { promoteRefusal, retryRefusal, stopOutcome, untilStopped, visibleName } from '@copycat/resources-jobs/internal'
+import {
+  consequencesOf,
+  promoteRefusal,
+  retryRefusal,
+  stopOutcome,
+  untilStopped,
+  visibleName,
+} from '@copycat/resources-jobs/internal'
 import { Argument, type Command, Option } from 'commander'
 import { parseDuration, parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
@@ -13,6 +20,7 @@ interface ChangeOptions extends JobFilter {
   readonly all?: boolean
   readonly force?: boolean
   readonly from?: string
+  readonly dryRun?: boolean
 }
 
 /** A subcommand that changes jobs: the queue method that it calls, and its help and result messages. */
@@ -90,23 +98,33 @@ function addChange(jobs: Command, cli: Cli, change: Change): void {
       ]),
     )
   if (method === 'retry') command.option('--from <step>', 'forget this step and the later ones, so that they run again')
+  if (method !== 'remove') command.option('--dry-run', 'only say what this would do to parents, descendants and clean-ups')
   if (method === 'requeue') command.option('--force', 'also stop jobs that are atMostOnce, which makes them fail')
 
-  command.action(async (path: string, ids: number[], { all = false, force = false, from, ...filter }: ChangeOptions) => {
-    const hasIds = ids.length > 0
-    if (all === hasIds) throw new CommandFailure(`Specify one or more job ids${canBeAll ? ', or --all' : ''}.`, ExitCode.usage)
+  command.action(
+    async (path: string, ids: number[], { all = false, force = false, dryRun = false, from, ...filter }: ChangeOptions) => {
+      const hasIds = ids.length > 0
+      if (all === hasIds) throw new CommandFailure(`Specify one or more job ids${canBeAll ? ', or --all' : ''}.`, ExitCode.usage)
 
-    const [option] = Object.keys(filter)
-    if (!all && option !== undefined) throw new CommandFailure(`--${option} requires --all.`, ExitCode.usage)
-    if (from !== undefined && ids.length !== 1) throw new CommandFailure('--from requires exactly one job id.', ExitCode.usage)
+      const [option] = Object.keys(filter)
+      if (!all && option !== undefined) throw new CommandFailure(`--${option} requires --all.`, ExitCode.usage)
+      if (all && dryRun) throw new CommandFailure('--dry-run requires job ids.', ExitCode.usage)
+      if (from !== undefined && ids.length !== 1) throw new CommandFailure('--from requires exactly one job id.', ExitCode.usage)
 
-    await useQueue(cli, path, async (queue) => {
-      if (all) return changeAll(cli, queue, change, filter)
+      await useQueue(cli, path, async (queue) => {
+        if (all) return changeAll(cli, queue, change, filter)
 
-      if (method === 'requeue' && !force) await checkRequeue(cli, queue, ids)
-      return changeEach(cli, queue, change, [...new Set(ids)], from)
-    })
-  })
+        if (method === 'requeue' && !force) await checkRequeue(cli, queue, ids)
+
+        const unique = [...new Set(ids)]
+        const consequences = await cli.wait('the jobs', readConsequences(queue, unique, method))
+        if (dryRun) return cli.print({ consequences }, `${[...consequences, 'Nothing was changed.'].join('\n')}\n`)
+
+        for (const sentence of consequences) cli.notify(sentence)
+        return changeEach(cli, queue, change, unique, from)
+      })
+    },
+  )
 }
 
 async function changeAll(cli: Cli, queue: DistributedJobQueue, { bulk, done }: Change, filter: ChangeOptions): Promise<void> {
@@ -119,6 +137,13 @@ async function changeAll(cli: Cli, queue: DistributedJobQueue, { bulk, done }: C
 
   if (matching === 0) await noteUnknownGroup(cli, queue, filter.group)
   if (count > 0) await noteObstacles(cli, queue, filter.group === undefined ? undefined : [filter.group])
+}
+
+async function readConsequences(queue: DistributedJobQueue, ids: readonly number[], method: string): Promise<string[]> {
+  const sentences: string[][] = []
+  for (let index = 0; index < ids.length; index += batchSize)
+    sentences.push(...(await Promise.all(ids.slice(index, index + batchSize).map((id) => consequencesOf(queue, id, method)))))
+  return sentences.flat()
 }
 
 /** @throws (rejects) {CommandFailure} if a job would fail instead of running again. */

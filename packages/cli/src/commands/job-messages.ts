@@ -1,4 +1,4 @@
-import { sentText } from '@copycat/resources-jobs/internal'
+import { consequencesOf, sentText } from '@copycat/resources-jobs/internal'
 import { parseExactJson } from '@copycat/utils/internal'
 import { type Command, InvalidArgumentError } from 'commander'
 import { parseId } from '../arguments.ts'
@@ -14,7 +14,7 @@ interface Flags {
 export function addJobMessages(jobs: Command, cli: Cli): void {
   jobs
     .command('send <path>')
-    .description('Sends a message to an unfinished job, which keeps it until its handler waits for it.')
+    .description('Sends a message to an unfinished job, which keeps it until its handler waits for it. A message is final.')
     .argument('<id>', 'the job', parseId)
     .argument('<name>', 'the name of the message')
     .argument('[value]', 'its value, as JSON', parseValue)
@@ -22,6 +22,13 @@ export function addJobMessages(jobs: Command, cli: Cli): void {
     .option('--step <name>', 'only this wait takes the message, which is refused if the wait is over or has its answer')
     .action(async (path: string, id: number, name: string, parsed: { value: unknown } | undefined, { key, step }: Flags) => {
       await useQueue(cli, path, async (queue) => {
+        // A client may have the permission to send without that to read.
+        for (const sentence of await cli.wait(
+          'the job',
+          consequencesOf(queue, id, 'send').catch(() => []),
+        ))
+          cli.notify(sentence)
+
         const sent = await cli.change('the queue', queue.send(id, name, parsed?.value, { key, step }))
 
         // The message is stored, and must not be reported as failed.

@@ -1,8 +1,8 @@
 import type { SessionOrigin } from '@copycat/protocol'
 import type { DistributedJobQueue, JobPage, JobState } from '@copycat/resources-jobs'
-import { hasSwitchedTo } from '@copycat/resources-jobs/internal'
+import { hasSwitchedTo, type ListName, listRows } from '@copycat/resources-jobs/internal'
 import { CopycatError, type SessionId } from '@copycat/utils'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { parseId } from '../arguments.ts'
 import type { Cli } from '../cli.ts'
 import { CommandFailure } from '../failure.ts'
@@ -15,12 +15,14 @@ const examples = `
 Examples:
   copycat jobs failed /mails --search ada@example.org
   copycat jobs list /albums --parent 4710
+  copycat jobs awaiting /refunds --for message --search approve
   copycat jobs show /mails 4711
   copycat jobs retry /mails 4711 4712
   copycat jobs retry /mails --all --name receipt
   copycat jobs retry /orders 4715 --from charge
   copycat jobs requeue /mails 4713
-  copycat jobs send /refunds 4714 approve '{"by":"ada"}'
+  copycat jobs send /refunds 4714 approve '{"by":"ada"}' --step decision
+  copycat jobs cancel /albums 4710 --dry-run
   copycat jobs clean /mails failed --age 7d
   copycat jobs promote /mails --all --state retrying --group acme
   copycat jobs groups /mails --only failing
@@ -44,7 +46,18 @@ const lists: Readonly<Record<JobState, string>> = {
   cancelled: 'Lists the cancelled jobs that the queue has kept.',
 }
 
+const otherLists = {
+  all: 'Lists the jobs in all states.',
+  unfinished: 'Lists the jobs that have not ended, such as those children of a --parent.',
+  awaiting: 'Lists the jobs that are waiting for a message or for their children.',
+} as const
+
+const waitLists = { message: 'awaitingMessage', children: 'awaitingChildren' } as const
+
+type List = JobState | keyof typeof otherLists
+
 interface ListOptions {
+  readonly for?: 'message' | 'children'
   readonly search?: string
   readonly group?: string
   readonly parent?: number
@@ -60,8 +73,7 @@ export function addJobs(program: Command, cli: Cli): void {
     .description('Shows the jobs, groups and schedules of a job queue, changes jobs, and pauses the queue or a group.')
   jobs.addHelpText('after', examples)
 
-  addList(jobs, cli, 'all')
-  for (const state of Object.keys(lists) as JobState[]) addList(jobs, cli, state)
+  for (const list of Object.keys({ ...otherLists, ...lists }) as List[]) addList(jobs, cli, list)
 
   jobs
     .command('show <path>')
@@ -88,12 +100,17 @@ export function addJobs(program: Command, cli: Cli): void {
   addJobGroups(jobs, cli)
 }
 
-function addList(jobs: Command, cli: Cli, state: JobState | 'all'): void {
-  const [name, description] = state === 'all' ? ['list', 'Lists the jobs in all states.'] : [state, lists[state]]
-  jobs
-    .command(`${name} <path>`)
-    .description(`${description} Newest first.`)
-    .option('--search <text>', 'only jobs whose id, name, key, group, errors, data or result contains the text')
+function addList(jobs: Command, cli: Cli, list: List): void {
+  const state = list === 'unfinished' || list === 'awaiting' ? 'all' : list
+  const command = jobs.command(`${list === 'all' ? 'list' : list} <path>`)
+  if (list === 'awaiting') command.addOption(new Option('--for <kind>', 'only these waits').choices(['message', 'children']))
+
+  command
+    .description(`${{ ...otherLists, ...lists }[list]} Newest first.`)
+    .option(
+      '--search <text>',
+      'only jobs whose id, name, key, group, errors, data, result, parent, wait, or latest or failed step has the text',
+    )
     .option('--group <group>', 'only jobs in this group')
     .option('--parent <id>', 'only the children of this job', parseId)
     .option('--oldest-first', 'reverse the order')
@@ -101,7 +118,11 @@ function addList(jobs: Command, cli: Cli, state: JobState | 'all'): void {
     .option('--limit <count>', 'maximum number to list, up to 1000', parseId, 100)
     .action(async (path: string, options: ListOptions) => {
       const [{ jobs: listed, next }, paused] = await useQueue(cli, path, async (queue) => {
-        const read = await cli.wait('the jobs', Promise.all([find(queue, state, options), pauseNotes(queue, options.group)]))
+        const name = options.for === undefined ? list : waitLists[options.for]
+        const read = await cli.wait(
+          'the jobs',
+          Promise.all([find(queue, name, options, cli.options.json === true), pauseNotes(queue, options.group)]),
+        )
         if (read[0].jobs.length === 0) await noteUnknownGroup(cli, queue, options.group)
         if (options.search !== undefined && !hasSwitchedTo(queue, 'failureCauses'))
           cli.notify('The errors of earlier attempts are searched once the cluster is upgraded.')
@@ -119,21 +140,27 @@ function addList(jobs: Command, cli: Cli, state: JobState | 'all'): void {
 /** Reads one page of jobs. With `--search`, reads further pages until `limit` jobs match. */
 async function find(
   queue: DistributedJobQueue,
-  state: JobState | 'all',
+  list: ListName,
   options: ListOptions,
+  hasAllSteps: boolean,
 ): Promise<JobPage<unknown, unknown>> {
   const { search, group, parent, oldestFirst = false, limit } = options
   const jobs: ListedJob[] = []
   let next = options.after
   do {
-    const page = await queue.list(state, {
-      after: next,
-      limit: limit - jobs.length,
-      reverse: !oldestFirst,
-      group,
-      parent,
-      search,
-    })
+    const page = await listRows(
+      queue,
+      list,
+      {
+        after: next,
+        limit: limit - jobs.length,
+        reverse: !oldestFirst,
+        group,
+        parent,
+        search,
+      },
+      hasAllSteps,
+    )
     jobs.push(...page.jobs)
     next = page.next
   } while (search !== undefined && next !== undefined && jobs.length < limit)

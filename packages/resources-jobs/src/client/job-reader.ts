@@ -4,7 +4,7 @@ import type { StoredGroups } from '../formats/group-operations.ts'
 import type { JobSelector } from '../formats/operations.ts'
 import { needsRetired, RetiredReads, type SubmitQuery } from '../formats/retired/fallbacks.ts'
 import type { StoredSchedule } from '../formats/schedule-operations.ts'
-import { cursorOf, type FoundJobs, type ListRequest } from '../formats/selection-operations.ts'
+import { cursorOf, type FoundJobs, type JobRequest, type ListRequest } from '../formats/selection-operations.ts'
 import type { AllSettings } from '../formats/settings.ts'
 import { ReadSteps } from '../formats/step-operations.ts'
 import {
@@ -28,6 +28,17 @@ export const defaultPageLength = 100
 const lastJob = { after: 0, limit: 1, reverse: true, isBrief: true, name: '', group: '', enteredBy: 0, text: '' }
 
 type Selection = Pick<JobListOptions, 'after' | 'limit' | 'reverse' | 'group' | 'parent' | 'search'>
+  & Pick<ListRequest, 'only' | 'steps'>
+
+/** A job with a window of its steps. */
+export interface JobGlance {
+  readonly job: JobInfo<unknown, unknown>
+  /** How many steps come before the window. */
+  readonly firstStep: number
+  readonly hasLaterSteps: boolean
+  /** Whether the job has failed, and its parent has gone on without it. */
+  readonly isLeftBehind: boolean
+}
 
 /** The fields of a request that say which list it reads. */
 function listOf(state: JobState | 'all', parent: number | undefined): Pick<ListRequest, 'state' | 'hasAnyState' | 'parent'> {
@@ -47,6 +58,15 @@ export class JobReader {
   async get<T, R>(selector: JobSelector): Promise<JobInfo<T, R> | undefined> {
     const stored = await this.read(ViewJob, selector, (retired) => retired.job(selector))
     return stored && this.infoOf(stored)
+  }
+
+  async glance(request: JobRequest): Promise<JobGlance | undefined> {
+    const stored = await this.read(ViewJob, request, (retired) => retired.job(request))
+    if (stored === undefined) return undefined
+
+    const { firstStep = 0, steps, story, isLeftBehind = false } = stored
+    const hasLaterSteps = request.steps !== undefined && firstStep + steps.length < (story?.stepCount ?? 0)
+    return { job: await this.infoOf(stored), firstStep, hasLaterSteps, isLeftBehind }
   }
 
   /** The cursor of the last job in a list, or 0, and the cluster's time of day. */
@@ -100,8 +120,8 @@ export class JobReader {
    * @param last jobs behind this cursor are left out.
    */
   async page<T, R>(state: JobState | 'all', selection: Selection, last: number = Infinity): Promise<JobPage<T, R>> {
-    const { limit = defaultPageLength, reverse = false, group = '', parent, search: text = '' } = selection
-    const request = { ...listOf(state, parent), limit, reverse, isBrief: false, name: '', group, enteredBy: 0, text }
+    const { limit = defaultPageLength, reverse = false, group = '', parent, only, steps, search: text = '' } = selection
+    const request = { ...listOf(state, parent), only, steps, limit, reverse, isBrief: false, name: '', group, enteredBy: 0, text }
 
     for (let { after = 0 } = selection; ;) {
       const found = await this.find({ ...request, after })
@@ -136,7 +156,7 @@ export class JobReader {
     const { stepCount = 0, restarts = 0 } = stored.story ?? {}
     const steps = [...stored.steps]
 
-    while (steps.length < stepCount) {
+    while (stored.firstStep === undefined && steps.length < stepCount) {
       const page = await this.submit(new ReadSteps({ id: stored.job.id, token: 0, from: steps.length }))
       if (page?.restarts !== restarts || page.steps.length === 0) break
       steps.push(...page.steps)

@@ -24,11 +24,28 @@ export interface SearchRequest extends PageRequest, JobConditions {
   readonly text: string
 }
 
+/** Kinds of jobs that operators list. `liveParents` are the children through which a cancellation would reach other jobs. */
+export const jobKinds = ['unfinished', 'awaiting', 'awaitingMessage', 'awaitingChildren', 'liveParents'] as const
+
+export type JobKind = (typeof jobKinds)[number]
+
+/** Selects the latest steps of a job, instead of the first page. */
+export interface StepWindow {
+  /** The number of the step at which the window ends. 0: after the last one. */
+  readonly before: number
+  readonly limit: number
+}
+
+/** Selects one job. */
+export type JobRequest = JobSelector & Optional<{ steps: StepWindow }>
+
 /** The filters that a list has gained. */
 export interface ListFilters {
   /** If true, the request's `state` is ignored. */
   readonly hasAnyState: boolean
   readonly parent: number
+  readonly only: JobKind
+  readonly steps: StepWindow
 }
 
 export type ListRequest = SearchRequest & Optional<ListFilters>

@@ -18,7 +18,16 @@ import { jobField } from './job-records.ts'
 import { type OpenInput, openInput, openResult } from './open-records.ts'
 import { type JobSelector, plainCountFields, type QueueCounts, selectorField, stateCountFields } from './operations.ts'
 import { scheduleSpecField, scheduleStateField, type StoredSchedule } from './schedule-operations.ts'
-import { type FoundJobs, type ListFilters, type ListRequest, searchFields, type SearchRequest } from './selection-operations.ts'
+import {
+  type FoundJobs,
+  jobKinds,
+  type JobRequest,
+  type ListFilters,
+  type ListRequest,
+  searchFields,
+  type SearchRequest,
+  type StepWindow,
+} from './selection-operations.ts'
 import { type AllSettings, settingsView } from './settings.ts'
 import { notedStepsField } from './step-records.ts'
 import { childCountsField, type LinkedJob, storyField, waitField } from './workflow-records.ts'
@@ -39,7 +48,7 @@ function defineView<Request, Result>(
 
 // The lists have no limit of their own here, so that a revision can raise the queue's.
 const jobView = openResult(
-  recordField<Omit<LinkedJob, 'attempts' | 'isWrittenOff' | 'story'>>({
+  recordField<Omit<LinkedJob, 'attempts' | 'isWrittenOff' | 'story' | 'firstStep' | 'isLeftBehind'>>({
     job: jobField,
     steps: notedStepsField,
     session: countField,
@@ -53,12 +62,16 @@ const jobView = openResult(
     attempts: recordField<NonNullable<LinkedJob['attempts']>>({ total: countField, counted: countField }),
     isWrittenOff: flagField,
     story: openResult(storyField),
+    firstStep: countField,
+    isLeftBehind: flagField,
   },
 )
 
-export const ViewJob: View<JobSelector, LinkedJob | undefined> = defineView(
+const windowField = recordField<StepWindow>({ before: countField, limit: rangeField(1, limits.steps) })
+
+export const ViewJob: View<JobRequest, LinkedJob | undefined> = defineView(
   'viewJob',
-  openInput(selectorField),
+  openInput<JobSelector, { steps: StepWindow }>(selectorField, { steps: { field: windowField, rule: 'listsById' } }),
   optionalField(jobView),
 )
 
@@ -74,6 +87,8 @@ export const ViewJobs: View<ListRequest, JobsView> = defineView(
   openInput<SearchRequest, ListFilters>(recordField(searchFields), {
     hasAnyState: { field: flagField, rule: 'listsById' },
     parent: { field: countField, rule: 'listsById' },
+    only: { field: choiceField(jobKinds), rule: 'listsById' },
+    steps: { field: windowField, rule: 'listsById' },
   }),
   openResult(
     recordField<Omit<JobsView, 'hasChildren'>>({

@@ -187,4 +187,8 @@ export interface LinkedJob extends DetailedJob {
   readonly attempts?: { readonly total: number; readonly counted: number } | undefined
   /** True for a failed job that a bulk retry skips. */
   readonly isWrittenOff?: boolean | undefined
+  /** The number of the first of `steps`. Present if the request has a window of steps. */
+  readonly firstStep?: number | undefined
+  /** True if the request has a window of steps, and the job has failed, and its parent has gone on without it. */
+  readonly isLeftBehind?: boolean | undefined
 }

@@ -17,8 +17,16 @@ export function waitText(job: AnyJob): string | undefined {
   return `the message ${waitsFor.names.map((name) => `'${visibleName(name.slice(0, maxNameLength))}'`).join(' or ')}`
 }
 
+/** The stored counts stop when a parent is cancelled, which then cancels its unfinished and failed children. */
+export function childCountsOf({ children, state }: AnyJob): AnyJob['children'] {
+  if (children === undefined || state !== 'cancelled') return children
+
+  return { ...children, cancelled: children.cancelled + children.unfinished + children.failed, unfinished: 0, failed: 0 }
+}
+
 /** How far the children of a job have got, such as `3: 2 completed, 1 unfinished`. */
-export function childrenText({ children }: AnyJob): string | undefined {
+export function childrenText(job: AnyJob): string | undefined {
+  const children = childCountsOf(job)
   if (children === undefined) return undefined
 
   const states = (['completed', 'failed', 'cancelled', 'duplicate', 'unfinished'] as const).filter((state) => children[state] > 0)

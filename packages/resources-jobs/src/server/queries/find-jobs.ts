@@ -2,17 +2,26 @@ import { opaqueBytes } from '@copycat/kit'
 import { Serializer } from '@copycat/serializer'
 import type { DetailedJob, Failure } from '../../formats/failures.ts'
 import { meets } from '../../formats/job-filter.ts'
-import { type JobRecord, noSteps } from '../../formats/job-records.ts'
-import type { JobSelector } from '../../formats/operations.ts'
-import { cursorOf, type FoundJobs, isById, type ListRequest } from '../../formats/selection-operations.ts'
+import { hasEnded, type JobRecord, noSteps } from '../../formats/job-records.ts'
+import {
+  cursorOf,
+  type FoundJobs,
+  isById,
+  type JobKind,
+  type JobRequest,
+  type ListRequest,
+  type StepWindow,
+} from '../../formats/selection-operations.ts'
 import { droppedDataMark, pageBytesOf } from '../../formats/step-records.ts'
 import { decodeError } from '../../formats/stored-error.ts'
 import type { LinkedJob } from '../../formats/workflow-records.ts'
-import { containsText } from '../../job-search.ts'
+import { containsText, type WorkflowLabels } from '../../job-search.ts'
+import { hasQueueRule } from '../../revisions.ts'
 import { bytesOfStory, storyOf } from './stories.ts'
 import { isWrittenOff } from '../life-cycle/open-waits.ts'
 import type { QueueState } from '../queue-state.ts'
 import { idsInOrder } from './ids-in-order.ts'
+import { latestSteps } from './latest-steps.ts'
 
 /** Bytes of jobs after which a page ends, so that a turn of the event loop stays short. It has at least one job. */
 const maxPageBytes = 256 * 1024
@@ -48,13 +57,15 @@ export function findJobs(queue: QueueState, request: ListRequest): FoundJobs<Lin
     last = cursorOf(job, request)
     const isCandidate = meets(job, request) && passesFilters(queue, job, request)
     const failures = isCandidate && searchesFailures ? queue.jobs.failures.of(job.id) : []
-    if (!isCandidate || (text !== '' && !mayContain(job, failures, text))) {
+    if (!isCandidate || (text !== '' && !mayContain(job, failures, labelsOf(queue, job), text))) {
       const searched = job.spec.data.length + job.output.length + job.error.length + bytesOfFailures(failures)
       bytes += isCandidate ? searchBytes + searched : examineBytes
       continue
     }
 
-    const found = withLinks(queue, job, isBrief)
+    let found = withLinks(queue, job, isBrief, request.steps)
+    // A row shows no messages, which would take up most of a page.
+    if (request.steps !== undefined && found.story !== undefined) found = { ...found, story: { ...found.story, messages: [] } }
     jobs.push(found)
     bytes += bytesOf(found)
   }
@@ -73,30 +84,56 @@ function candidatesOf(queue: QueueState, request: ListRequest, isByAge: boolean)
   return Iterator.from(idsInOrder(queue, request)).map((id) => jobs.get(id) ?? id)
 }
 
-function passesFilters({ families }: QueueState, job: JobRecord, { state, hasAnyState, parent }: ListRequest): boolean {
+function passesFilters(queue: QueueState, job: JobRecord, { state, hasAnyState, parent, only }: ListRequest): boolean {
   return (
-    (hasAnyState === true || job.state === state) && (parent === undefined || families.parentageOf(job.id)?.parent === parent)
+    (hasAnyState === true || job.state === state)
+    && (parent === undefined || queue.families.parentageOf(job.id)?.parent === parent)
+    && (only === undefined || isOfKind(queue, job, only))
   )
 }
 
-export function selectJob(queue: QueueState, selector: JobSelector): LinkedJob | undefined {
-  const job = queue.select(selector)
-  return job && withLinks(queue, job, false)
+function isOfKind({ families, waits }: QueueState, job: JobRecord, kind: JobKind): boolean {
+  const { id } = job
+  if (kind === 'unfinished') return !hasEnded(job)
+  if (kind === 'liveParents') return families.has(id) && !families.of(id).isReleased && families.linkOf(id) !== undefined
+
+  return (
+    waits.isParked(id) && (kind === 'awaiting' || waits.get(id)!.kind === (kind === 'awaitingMessage' ? 'message' : 'children'))
+  )
 }
 
-function detailsOf({ jobs, workers }: QueueState, job: JobRecord): DetailedJob {
-  const steps = jobs.steps.pageOf(job, 0)
+function labelsOf(queue: QueueState, job: JobRecord): WorkflowLabels {
+  const { executor, families, waits, tallies, cleanups } = queue
+  if (!hasQueueRule(executor.active.revision, 'listsById')) return {}
+
+  return {
+    parent: families.parentageOf(job.id)?.parent,
+    cleanupOf: cleanups.addedAs(job.id)?.origin,
+    waitsFor: waits.isParked(job.id) ? waits.get(job.id) : undefined,
+    failedStep: tallies.culpritOf(job),
+    steps: latestSteps(queue, job, { before: 0, limit: 1 }).steps.slice(0, 1),
+  }
+}
+
+export function selectJob(queue: QueueState, request: JobRequest): LinkedJob | undefined {
+  const job = queue.select(request)
+  return job && withLinks(queue, job, false, request.steps)
+}
+
+function detailsOf(queue: QueueState, job: JobRecord, window: StepWindow | undefined): DetailedJob {
+  const { jobs, workers } = queue
+  const steps = window === undefined ? { steps: jobs.steps.pageOf(job, 0) } : latestSteps(queue, job, window)
   const session = job.state === 'active' ? workers.get(job.worker)!.session : 0
-  return { job, steps, session, failures: jobs.failures.of(job.id) }
+  return { job, ...steps, session, failures: jobs.failures.of(job.id) }
 }
 
-function withLinks(queue: QueueState, job: JobRecord, isBrief: boolean): LinkedJob {
+function withLinks(queue: QueueState, job: JobRecord, isBrief: boolean, window: StepWindow | undefined): LinkedJob {
   const { mailboxes, families, waits, tallies, cleanups } = queue
   const { id, state, attempts } = job
   const story = storyOf(queue, job, isBrief)
   const { earlier, spared } = tallies.of(id)
   return {
-    ...(isBrief ? briefOf(job) : detailsOf(queue, job)),
+    ...(isBrief ? briefOf(job) : detailsOf(queue, job, window)),
     ...(story !== undefined && { story }),
     wait: waits.isParked(id) ? waits.get(id) : undefined,
     parent: families.parentageOf(id)?.parent ?? 0,
@@ -104,6 +141,7 @@ function withLinks(queue: QueueState, job: JobRecord, isBrief: boolean): LinkedJ
     unread: mailboxes.unreadOf(id),
     ...(earlier + spared > 0 && { attempts: { total: earlier + attempts, counted: attempts - spared } }),
     ...(state === 'failed' && (isWrittenOff(queue, id) || cleanups.undoneOf(id) !== undefined) && { isWrittenOff: true }),
+    ...(window !== undefined && state === 'failed' && isWrittenOff(queue, id) && { isLeftBehind: true }),
   }
 }
 
@@ -125,7 +163,12 @@ function bytesOfFailures(failures: readonly Failure[]): number {
 }
 
 /** False only if the job surely lacks the text. Only the client may be able to decode a value, such as one of its own classes. */
-function mayContain({ id, spec, state, error, output }: JobRecord, failures: readonly Failure[], text: string): boolean {
+function mayContain(
+  { id, spec, state, error, output }: JobRecord,
+  failures: readonly Failure[],
+  labels: WorkflowLabels,
+  text: string,
+): boolean {
   const values = [spec.data === droppedDataMark ? '' : spec.data, state === 'completed' ? output : '']
   if (values.some(({ length }) => length > maxDecodedBytes)) return true
 
@@ -133,7 +176,7 @@ function mayContain({ id, spec, state, error, output }: JobRecord, failures: rea
     const [data, result] = values.map((value) => (value === '' ? undefined : serializer.readObject(opaqueBytes(value))))
     const { name, key, group } = spec
     const decoded = error === '' ? undefined : decodeError(error)
-    return containsText({ id, name, key, group, error: decoded, failures, data, result }, text)
+    return containsText({ id, name, key, group, error: decoded, failures, data, result, ...labels }, text)
   } catch {
     return true
   }

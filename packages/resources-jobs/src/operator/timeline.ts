@@ -1,0 +1,102 @@
+import { displayValue } from '@copycat/utils'
+import { titleOf } from '../job-search.ts'
+import type { JobInfo } from '../job-types.ts'
+import type { StepInfo } from '../workflow-types.ts'
+import { waitText } from './workflow-texts.ts'
+
+type AnyJob = JobInfo<unknown, unknown>
+
+/** A step, sleep or wait, as an operator reads it. The caller must escape the control characters of its texts. */
+export interface TimelineEntry {
+  readonly name: string
+  /** Such as `sleep` or `wait for a message`. */
+  readonly kind: string
+  readonly outcome: 'completed' | 'failed' | 'timed out' | 'sleeping' | 'waiting' | 'cut short'
+  readonly startedAt: number | undefined
+  readonly endedAt: number | undefined
+  /** When a sleep or a wait that is under way will end at the latest. */
+  readonly dueAt: number | undefined
+  readonly attempts: number | undefined
+  /** Its value, message, counts or error. */
+  readonly text: string
+  /** False if the queue would refuse a retry from here, as far as these steps show. */
+  readonly isRetriable: boolean
+}
+
+/** Characters of a value or an error. */
+const maxTextLength = 2_000
+
+const kinds = {
+  step: 'step',
+  sleep: 'sleep',
+  message: 'wait for a message',
+  addChildren: 'adding children',
+  children: 'wait for children',
+  addCleanup: 'storing a clean-up',
+  withdrawCleanup: 'withdrawing a clean-up',
+} as const
+
+const noFacts = { startedAt: undefined, endedAt: undefined, dueAt: undefined, attempts: undefined }
+
+/**
+ * The job's stored steps, and then the wait or the failed step at which it stands.
+ * @param isLatest false if the job has later steps than these.
+ */
+export function timelineOf(job: AnyJob, isLatest: boolean = true): TimelineEntry[] {
+  const { steps, state, waitsFor, failedStep, dueAt, error } = job
+  const lastKept = steps.findLastIndex(isKept)
+  const entries = steps.map((step, at) => entryOf(job, step, state === 'failed' && at > lastKept))
+  if (!isLatest) return entries
+
+  if (waitsFor !== undefined) {
+    const { step: name, kind, since: startedAt } = waitsFor
+    const text = `for ${waitText(job)}`
+    entries.push({ ...noFacts, name, kind: kinds[kind], outcome: 'waiting', startedAt, dueAt, text, isRetriable: false })
+  }
+  if (failedStep !== undefined && !steps.some(({ name }) => name === failedStep)) {
+    const text = error === undefined ? '' : titleOf(error).slice(0, maxTextLength)
+    entries.push({ ...noFacts, name: failedStep, kind: kinds.step, outcome: 'failed', text, isRetriable: state === 'failed' })
+  }
+  return entries
+}
+
+/** Whether a retry can't forget this step. */
+function isKept({ kind, outcome }: StepInfo): boolean {
+  return kind === undefined || kind === 'addChildren' || kind === 'children' || (kind === 'message' && outcome !== 'timedOut')
+}
+
+function entryOf({ state, dueAt }: AnyJob, step: StepInfo, isRetriable: boolean): TimelineEntry {
+  const { name, kind = 'step', startedAt, endedAt, attempts } = step
+  const unfinished = state === 'cancelled' || state === 'failed' ? 'cut short' : 'sleeping'
+  const outcome = ({ completed: 'completed', failed: 'failed', timedOut: 'timed out', unfinished } as const)[step.outcome]
+  return {
+    name,
+    kind: kinds[kind],
+    outcome,
+    startedAt,
+    endedAt,
+    dueAt: outcome === 'sleeping' ? dueAt : undefined,
+    attempts: kind === 'step' ? attempts : undefined,
+    text: textOf(step),
+    isRetriable,
+  }
+}
+
+/** Only a plain step's value is the application's. The others have fields that a replay needs, which mean nothing to a person. */
+function textOf({ kind = 'step', value, error }: StepInfo): string {
+  if (error !== undefined) return titleOf(error).slice(0, maxTextLength)
+  if (value === undefined) return ''
+  if (kind === 'step') return displayValue(value, maxTextLength)
+
+  const fields = value as Record<string, unknown>
+  if (kind === 'message') return messageText({ name: String(fields['name']), value: fields['value'] })
+  if (kind === 'addChildren') return `${String(fields['added'])} of ${String(fields['total'])} added`
+  if (kind !== 'children') return ''
+
+  const ends = ['completed', 'failed', 'cancelled', 'duplicate', 'unfinished'].filter((end) => Number(fields[end]) > 0)
+  return ends.map((end) => `${String(fields[end])} ${end}`).join(', ')
+}
+
+export function messageText({ name, value }: { readonly name: string; readonly value: unknown }): string {
+  return `'${name}'${value === undefined ? '' : ` ${displayValue(value, maxTextLength)}`}`
+}
