@@ -7,7 +7,7 @@ import {
   type WaitOptions,
 } from '@copycat/core'
 import { batchMeter, callRules, decodeField, readRules } from '@copycat/kit'
-import type { Command, Query } from '@copycat/protocol'
+import type { Command, Query, ResultOf } from '@copycat/protocol'
 import type { StateMachine } from '@copycat/state-machine'
 import { checkList, checkOptions, ConfigurationError, CopycatError, type InstanceTest, shareClass } from '@copycat/utils'
 import type { JobPrecondition } from './client/attempt.ts'
@@ -541,7 +541,7 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
   }
 
   /** For the console and the `copycat` command, which have lists of their own. */
-  '~query'<Result>(query: Query<Result>, options?: ReadOptions): Promise<Result> {
+  '~query'<Q extends Query<unknown>>(query: Q, options?: ReadOptions): Promise<ResultOf<Q>> {
     return this.submit(query, options)
   }
 

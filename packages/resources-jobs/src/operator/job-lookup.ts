@@ -1,6 +1,6 @@
 // Reads jobs with only their latest steps, because all of them can take 32 MiB for each job.
-import { checkOptions, oneOf } from '@copycat/utils'
-import { listRules, selectorOfId } from '../client/job-options.ts'
+import { checkOptions } from '@copycat/utils'
+import { listRules, oneOf, selectorOfId } from '../client/job-options.ts'
 import { type JobGlance, JobReader } from '../client/job-reader.ts'
 import type { DistributedJobQueue } from '../distributed-job-queue.ts'
 import { jobStates } from '../formats/job-records.ts'
