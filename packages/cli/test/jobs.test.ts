@@ -151,7 +151,7 @@ describe('the commands for jobs', () => {
 
     const first = await run('jobs', 'failed', '/mails', '--limit', '2')
     expect(first).toMatch(
-      new RegExp(String.raw`^ *${ids.eve} +to eve +${time} +1 +.*no mailbox\\u001b of eve +\{"to":"eve"\}$`, 'm'),
+      new RegExp(String.raw`^ *${ids.eve} +to eve +render +${time} +1 +.*no mailbox\\u001b of eve +\{"to":"eve"\}$`, 'm'),
     )
 
     const [, after] = /2 failed jobs\nThere are more: add --after (\d+)\n$/.exec(first)!

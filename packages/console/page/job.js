@@ -54,7 +54,7 @@ function pageOf(path, job, state) {
   )
   /** @type {Column<NonNullable<JobDetails['cleanups']>[number]>[]} */
   const cleanupColumns = [
-    { head: 'Step', style: 'grow', cell: ({ step }) => step },
+    { head: 'Step', style: 'wrap', cell: ({ step }) => step },
     { head: 'Job', style: 'wrap', cell: (cleanup) => jobLink(path, cleanup.id) ?? 'added if this job fails or is cancelled' },
   ]
   const cards = [

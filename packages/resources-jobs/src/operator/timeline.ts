@@ -11,7 +11,7 @@ export interface TimelineEntry {
   readonly name: string
   /** Such as `sleep` or `wait for a message`. */
   readonly kind: string
-  readonly outcome: 'completed' | 'failed' | 'timed out' | 'sleeping' | 'waiting' | 'cut short'
+  readonly outcome: 'completed' | 'failed' | 'timed out' | 'sleeping' | 'waiting' | 'cut short' | 'stored'
   readonly startedAt: number | undefined
   readonly endedAt: number | undefined
   /** When a sleep or a wait that is under way will end at the latest. */
@@ -68,7 +68,9 @@ function isKept({ kind, outcome }: StepInfo): boolean {
 function entryOf({ state, dueAt }: AnyJob, step: StepInfo, isRetriable: boolean): TimelineEntry {
   const { name, kind = 'step', startedAt, endedAt, attempts } = step
   const unfinished = state === 'cancelled' || state === 'failed' ? 'cut short' : 'sleeping'
-  const outcome = ({ completed: 'completed', failed: 'failed', timedOut: 'timed out', unfinished } as const)[step.outcome]
+  // "Completed" beside the name of a clean-up would read as if that had run.
+  const completed = kind === 'addCleanup' ? 'stored' : 'completed'
+  const outcome = ({ completed, failed: 'failed', timedOut: 'timed out', unfinished } as const)[step.outcome]
   return {
     name,
     kind: kinds[kind],
