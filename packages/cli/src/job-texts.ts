@@ -189,7 +189,8 @@ function stepLines({ name, kind, outcome, startedAt, endedAt, dueAt, attempts: t
     dueAt !== undefined && `until ${timeText(dueAt)}`,
     tries !== undefined && countText(tries, 'attempt'),
   ]
-  const summary = outcome === 'completed' ? text || outcome : `${outcome}${outcome === 'failed' ? ' with' : ''} ${text}`.trimEnd()
+  const summary =
+    outcome === 'completed' && text !== '' ? text : `${outcome}${outcome === 'failed' ? ' with' : ''} ${text}`.trimEnd()
   return [`${visibleName(name)}: ${summary}`, `  ${facts.filter(Boolean).join(', ')}`]
 }
 

@@ -83,8 +83,8 @@ describe('the commands for jobs', () => {
     await queue.work({ free: () => {} })
     await queue.result(Number(room))
     await queue.clean({ state: 'completed' })
-    expect(await refusal('retry', '/trips', trip)).toContain("from 'free room' on")
-    expect(await run('jobs', 'retry', '/trips', trip, '--from', 'free room')).toBe('Retried 1 job.\n')
+    expect(await refusal('retry', '/trips', trip)).toContain("pass the step 'free seat' to")
+    expect(await run('jobs', 'retry', '/trips', trip, '--from', 'free seat')).toBe('Retried 1 job.\n')
     await expect(queue.result(id)).resolves.toBeUndefined()
   })
 

@@ -27,8 +27,21 @@ export function retryRefusal(job: AnyJob): string | undefined {
     return 'its clean-up was added, which undoes work from before its restart. Add a new job instead'
   if (first === undefined) return undefined
 
+  const start = retryStartOf(steps, steps.indexOf(first))
+  const which = start === first ? 'that step' : `the step '${visibleName(start.name)}'`
   return (
     `its clean-up was added, which undoes its steps from '${visibleName(first.name)}' on. Add a new job, or wait until the `
-    + `clean-up has completed, and pass that step to \`copycat jobs retry PATH ${id} --from STEP\``
+    + `clean-up has completed, and pass ${which} to \`copycat jobs retry PATH ${id} --from STEP\``
   )
+}
+
+/** A retry that forgets the withdrawal of a clean-up must also forget the step that has stored it. */
+function retryStartOf(steps: AnyJob['steps'], first: number): AnyJob['steps'][number] {
+  let start = first
+  for (let at = steps.length - 1; at > start; at--) {
+    const { kind, value } = steps[at]!
+    const stored = kind === 'withdrawCleanup' ? steps.findIndex((step) => step.kind === 'addCleanup' && step.value === value) : -1
+    if (stored !== -1) start = Math.min(start, stored)
+  }
+  return steps[start]!
 }

@@ -14,7 +14,7 @@ const maxQueries = 200
 /** Clean-ups that are named, and the characters of each name. */
 const maxNamed = { cleanups: 5, characters: 100 }
 
-const counted = (count: number, one: string, many: string): string => `${count.toLocaleString('en')} ${count === 1 ? one : many}`
+const counted = (count: number, one: string, many: string): string => `${count} ${count === 1 ? one : many}`
 
 /** What else an action such as `cancel`, `retry` or `send` would do or fail to do, in sentences. */
 export async function consequencesOf(queue: DistributedJobQueue, id: number, action: string): Promise<string[]> {
