@@ -83,7 +83,7 @@ pnpm sim --case FILE [--json FILE]                        repeats what --json ha
 pnpm check:long [--minutes M] [--shard I/N] [--from S] [--jobs J]
                                                           runs fresh seeds of all profiles in turn (default: 30 minutes)
 pnpm sim:mutants [--only NAME,..] [--jobs J] [--seeds MAX]
-pnpm sim determinism [--seeds N] [--from S] [--profile P] [--jobs J] [--nodes 22,24,26]
+pnpm sim determinism [--seeds N] [--from S] [--profile P] [--jobs J] [--nodes 26,..]
   --profile   ${profileNames.join(', ')} (default: default)
   --mutant    with --seed or --shrink: a historical bug that is put back
   --jobs      processes at a time (default: number of processors; of profile speed: 1)
@@ -224,10 +224,10 @@ function shard(text = '1/1'): Shard {
   return { index, count }
 }
 
-function nodes(text = '22,24,26'): readonly string[] {
+function nodes(text = '26'): readonly string[] {
   const versions = text === '' ? [] : text.split(',')
   const wrong = versions.find((version) => !/^\d+(\.\d+){0,2}$/.test(version))
-  if (wrong !== undefined) throw new Error(`--nodes takes versions of Node.js such as 24, not '${wrong}'`)
+  if (wrong !== undefined) throw new Error(`--nodes takes versions of Node.js such as 26, not '${wrong}'`)
 
   return versions
 }
