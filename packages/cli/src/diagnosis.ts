@@ -1,7 +1,7 @@
 import type { MemberReportResult } from '@copycat/client'
 import { type ClusterMember, formatAddress, type HealthProblem, type MemberReport, type RevisionStatus } from '@copycat/protocol'
 import { CopycatError } from '@copycat/utils'
-import { isSameAddress, lostVoters } from '@copycat/protocol/internal'
+import { identityOfProblem, isSameAddress, lostVoters, membersWithoutVote } from '@copycat/protocol/internal'
 import { adviceFor, lostDataAdvice } from './advice.ts'
 
 type Address = MemberReportResult['address']
@@ -79,6 +79,8 @@ export function diagnose(asked: readonly MemberReportResult[]): ClusterStatus {
   const revisions = [...new Map(told.map((status) => [status.type, status])).values()]
   const [clusterId, otherId] = new Set(asked.flatMap(({ report }) => report?.clusterId ?? []))
   const lost = leadership.canWrite || otherId !== undefined ? [] : lostData(asked, newest)
+  const blocked =
+    leadership.canWrite || otherId !== undefined || lost.length > 0 ? undefined : blockedVote(members, newest, silent)
 
   const responding = asked.filter(({ report }) => report !== undefined && reports.get(report.memberId) === report)
   const statuses = [
@@ -90,13 +92,14 @@ export function diagnose(asked: readonly MemberReportResult[]): ClusterStatus {
   return {
     ...leadership,
     ...(clusterId !== undefined && otherId === undefined && { clusterId }),
-    summary: summaryOf(leadership, votes, newest) + singleVoterNote(members),
+    summary: (blocked?.summary ?? summaryOf(leadership, votes, newest)) + singleVoterNote(members),
     members: statuses,
     problems: [
       ...severalClusters(asked),
       ...lost,
+      ...(blocked === undefined ? [] : [blocked.problem]),
       ...silent.map(silence),
-      ...reportedProblems(newest, silent, lost.length > 0 || votes.answering < votes.needed),
+      ...reportedProblems(newest, silent, lost.length > 0 || blocked !== undefined || votes.answering < votes.needed),
       ...outdated.map(noMember),
     ],
     ...(revisions.length === 0 ? {} : { revisions }),
@@ -264,9 +267,39 @@ function lostData(asked: readonly MemberReportResult[], newest: readonly MemberR
   const emptyIds = lostVoters(asked, newest)
   if (emptyIds.length === 0) return []
 
-  const ids = new Intl.ListFormat('en-GB').format(emptyIds.map(String))
-  const message = `members ${ids} have no data, so too few voters are left to elect a leader`
+  const message = `${namesOf(emptyIds)} have no data, so too few voters are left to elect a leader`
   return [{ code: 'COPYCAT_NO_LEADER', message, advice: lostDataAdvice }]
+}
+
+/** Explains a majority that is lost because some voters are empty and others are down. Starting those brings it back. */
+function blockedVote(
+  members: readonly ClusterMember[],
+  reports: readonly MemberReport[],
+  silent: readonly Silent[],
+): { readonly summary: string; readonly problem: ClusterProblem } | undefined {
+  const isUp = (id: number): boolean =>
+    reports.some(({ memberId, health }) => memberId === id && health.isLive)
+    || silent.some(({ member, isReached }) => member?.id === id && isReached === true)
+
+  const voters = members.filter(({ type }) => type === 'voter').map(({ id }) => id)
+  const empty = membersWithoutVote(reports).filter((id) => voters.includes(id))
+  const down = voters.filter((id) => !isUp(id))
+  const left = voters.filter((id) => isUp(id) && !empty.includes(id)).length
+  const needed = Math.floor(voters.length / 2) + 1
+  if (empty.length === 0 || down.length === 0 || left >= needed) return undefined
+
+  const subject = (ids: readonly number[]): string => `${namesOf(ids)} ${ids.length === 1 ? 'is' : 'are'}`
+  const message = `${subject(down)} down, and ${subject(empty)} empty and cannot vote`
+  const advice =
+    `Restart ${namesOf(down)} with the same data. Keep every data directory and quarantine, and check the volume of `
+    + `${namesOf(empty)}. If that data is gone for good, see \`copycat recover\` in the manual's runbook.`
+  const summary = `The cluster has lost its majority and cannot accept writes: it needs ${needed} of its ${voters.length} voters`
+  return { summary: `${summary}, but has ${left}.`, problem: { code: 'COPYCAT_NO_LEADER', message, advice } }
+}
+
+/** Such as `members 2 and 3`. */
+function namesOf(ids: readonly number[]): string {
+  return `${ids.length === 1 ? 'member' : 'members'} ${new Intl.ListFormat('en-GB').format(ids.map(String))}`
 }
 
 function silence({ address, error, member, isReached }: Silent): ClusterProblem {
@@ -297,19 +330,17 @@ function reportedProblems(reports: readonly MemberReport[], silent: readonly Sil
   const said = new Map<string, { readonly problem: HealthProblem; readonly by: number[] }>()
   for (const { memberId, health } of reports) {
     for (const problem of health.problems) {
-      const { code, message } = problem
-      if (code === 'COPYCAT_NO_LEADER' && lacksMajority) continue
+      if (problem.code === 'COPYCAT_NO_LEADER' && lacksMajority) continue
       if (silent.some(({ member, isReached }) => isReached !== true && isAboutMissing(problem, member))) continue
 
-      const known = said.get(message)
-      if (known === undefined) said.set(message, { problem, by: [memberId] })
+      const known = said.get(identityOfProblem(problem))
+      if (known === undefined) said.set(identityOfProblem(problem), { problem, by: [memberId] })
       else known.by.push(memberId)
     }
   }
 
   return [...said.values()].map(({ problem, by }) => {
-    const ids = new Intl.ListFormat('en-GB').format(by.sort((a, b) => a - b).map(String))
-    const who = by.length === 1 ? `member ${ids} says` : `members ${ids} say`
+    const who = `${namesOf(by.sort((a, b) => a - b))} ${by.length === 1 ? 'says' : 'say'}`
     const reported = { ...problem, message: `${who}: ${problem.message}` }
     // The usual advice for this code is about the secret of this command, but here one member rejects another.
     return problem.code === 'COPYCAT_TRANSPORT_AUTHENTICATION' ? reported : withAdvice(reported)

@@ -111,6 +111,27 @@ describe('voters without data', () => {
   })
 })
 
+describe('a majority that is lost to one empty and one missing voter', () => {
+  it.each<Situation>(['stopped', 'failed'])('is named with its remedy if that one has %s', (third) => {
+    const asked = reportsOf(['intact', 'empty', third])
+    const missing = { code: 'COPYCAT_MEMBER_MISSING', message: 'member 3 cannot be reached', since: 0, memberId: 3 }
+    for (const { report } of asked.slice(0, 2))
+      Object.assign(report!, { health: { ...leaderless, problems: [noLeader, missing] } })
+
+    const { summary, problems } = diagnose(asked)
+
+    expect(summary).toMatch(/lost its majority.* needs 2 of its 3 voters, but has 1/)
+    expect(problems[0]).toMatchObject({
+      message: 'member 3 is down, and member 2 is empty and cannot vote',
+      advice: expect.stringContaining('Restart member 3'),
+    })
+  })
+
+  it.each<Situation>(['intact', 'loading'])('is not claimed if the third is %s', (third) => {
+    expect(diagnose(reportsOf(['intact', 'empty', third])).summary).not.toContain('majority')
+  })
+})
+
 /** Skips the pause of `copycat status`, but not the timers that have options. @returns the milliseconds of each skipped pause. */
 function skipPauses(): number[] {
   const pauses: number[] = []

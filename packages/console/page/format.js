@@ -23,7 +23,11 @@ export function duration(millis) {
 }
 
 /** @param {number} millis @returns them without rounding, as a setting must be shown. */
-export const interval = (millis) => (millis % 60_000 === 0 ? `${count(millis / 60_000)} min` : `${millis / 1_000} s`)
+export function interval(millis) {
+  if (millis % 86_400_000 === 0) return counted(millis / 86_400_000, 'day')
+  if (millis % 3_600_000 === 0) return `${count(millis / 3_600_000)} h`
+  return millis % 60_000 === 0 ? `${count(millis / 60_000)} min` : `${millis / 1_000} s`
+}
 
 /**
  * `3 min ago` or `in 5 s`. Both times are milliseconds since 1970.

@@ -19,17 +19,23 @@ export function outageOf({ cluster: { latest: cluster }, isDisconnected }) {
   if (awaitsInit) return { label: 'No cluster', text: 'The members that respond have no data', remedy: initAdvice() }
 
   if (lostData?.isCertain) {
-    const text = `The cluster has lost its majority: members ${list.format(lostData.members.map(String))} have no data`
+    const text = `The cluster has lost its majority: ${lackOfData(lostData.members)}`
     const advice = 'Your data may still be there. Check that their volumes are mounted, and keep every data directory. '
     return { label: 'No majority', text, remedy: [advice, runbookLink()] }
   }
 
   if (lostMajority === undefined) return undefined
 
-  const { online, voters } = lostMajority
+  const { online, voters, empty } = lostMajority
   const needed = Math.floor(voters / 2) + 1
-  const text = `The cluster has lost its majority: it needs ${needed} of ${counted(voters, 'voter')}, but has ${online}`
+  const shortage = `it needs ${needed} of ${counted(voters, 'voter')}, but has ${online}`
+  const text = `The cluster has lost its majority: ${shortage}${empty.length === 0 ? '' : `, and ${lackOfData(empty)}`}`
   return { label: 'No majority', text, remedy: ['Restart the missing members with their directories. ', runbookLink()] }
+}
+
+/** @param {readonly number[]} ids */
+function lackOfData(ids) {
+  return ids.length === 1 ? `member ${ids[0]} has no data` : `members ${list.format(ids.map(String))} have no data`
 }
 
 function initAdvice() {

@@ -1,6 +1,6 @@
 /** @import { Column, Query, Resource, ResourceDetails, ResourceUser, State } from './types.ts' */
 import { badge, detail, element, h, input, render, table } from './elements.js'
-import { bytes, clientOf, count, dateAndClock, duration, linkTo, visibleName } from './format.js'
+import { bytes, clientOf, counted, dateAndClock, duration, linkTo, visibleName } from './format.js'
 import { pager } from './place.js'
 import { Latest } from './requests.js'
 import { contentOf } from './resources.js'
@@ -87,8 +87,9 @@ function usersOf({ status, users: { items, next }, isSummary, isCut }, { key, af
  * @returns {Column<ResourceUser>}
  */
 function permitsColumn({ type }) {
-  if (type === 'read-write-lock') return { head: 'Mode', cell: ({ permits = 1 }) => (permits === 1 ? 'read' : 'write') }
-  return { head: 'Permits', style: 'number', cell: ({ permits = 1 }) => count(permits) }
+  if (type === 'read-write-lock')
+    return { head: 'Mode', style: 'permits', cell: ({ permits = 1 }) => (permits === 1 ? 'read' : 'write') }
+  return { head: 'Permits', style: 'number.permits', cell: ({ permits = 1 }) => counted(permits, 'permit') }
 }
 
 /** @param {ResourceUser} user */

@@ -4,7 +4,7 @@ import { clientOf, count, counted, dateAndClock, duration } from './format.js'
 import { pager } from './place.js'
 import { Latest } from './requests.js'
 
-/** The sessions that come with the console's state. */
+/** The sessions that come with the console's state. It has one more if there is a second page. */
 const firstPageSize = 200
 
 const requests = new Latest(element('session-list'))
@@ -26,9 +26,9 @@ export function showSessions({ cluster, sessions }, { after = '' }, isNew) {
 
   requests.turnTo({ after })
   if (after === '') {
-    /** @param {readonly Session[]} shown */
-    const nextOf = (shown) => (shown.length >= firstPageSize ? { after: String(shown.at(-1)?.id) } : undefined)
-    const content = sessions.present((shown) => pageOf(shown, nextOf(shown)))
+    /** @param {readonly Session[]} found */
+    const nextOf = (found) => (found.length > firstPageSize ? { after: String(found[firstPageSize - 1].id) } : undefined)
+    const content = sessions.present((found) => pageOf(found.slice(0, firstPageSize), nextOf(found)))
     return render(element('session-list'), content)
   }
 

@@ -5,7 +5,7 @@ import type { ClusterView } from './cluster-view.ts'
 export interface LoadPoint {
   /** Milliseconds since 1970. */
   readonly at: number
-  /** Log entries committed per second. Absent unless a member has answered both this poll and one just before it. */
+  /** Log entries committed per second. Absent unless this poll and one just before it both tell how many there are. */
   readonly rate?: number
   /** Milliseconds that a majority took to confirm the leader's leadership. Absent if no confirmation came. */
   readonly latency?: number
@@ -35,6 +35,11 @@ const maxChanges = 50
 /** No rate is computed from two views that are further apart than this many milliseconds, because polling was paused. */
 const pauseMillis = 5_000
 
+/** Members that restart report a commit index from the past, and catching up from there is no load. */
+function isUpToDate({ canWrite, members }: ClusterView): boolean {
+  return canWrite || members.some(({ isReady }) => isReady === true)
+}
+
 /** Keeps the recent load and leader changes, so that a newly opened or reloaded page can show them. */
 export class ClusterHistory {
   private readonly points: LoadPoint[] = []
@@ -59,7 +64,8 @@ export class ClusterHistory {
 
     const passed = last === undefined ? Infinity : view.at - last.at
     const isContinued = last !== undefined && passed > 0 && passed < pauseMillis
-    const isKnown = isContinued && last.isAnswering && view.isAnswering
+    const isKnown =
+      isContinued && last.isAnswering && view.isAnswering && (isUpToDate(last) || view.commitIndex <= last.commitIndex)
     const point: LoadPoint = {
       at: view.at,
       ...(isKnown ? { rate: (Math.max(0, view.commitIndex - last.commitIndex) * 1_000) / passed } : {}),

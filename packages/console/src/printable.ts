@@ -24,6 +24,16 @@ export function shortName(text: string): string {
   return wholeName(shortened(text))
 }
 
+/** The names that somebody may mean who pastes one as the page shows it. The text itself comes first. */
+export function namesShownAs(text: string): string[] {
+  const unescaped = text
+    .replaceAll('␣', ' ')
+    .replace(/\\u([\da-f]{4})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
+  const names = ['\n', '\r\n', '\r'].map((lineBreak) => unescaped.replaceAll('↵', lineBreak))
+
+  return [...new Set([text, ...names.filter((name) => name.isWellFormed())])]
+}
+
 /** Untrusted text that keeps its line breaks. */
 export function lines(text: string): string {
   return text

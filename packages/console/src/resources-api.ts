@@ -3,7 +3,7 @@ import { type ResourceStatus, type ResourceUserStatus, UnknownOperationError } f
 import { ifSupported } from '@copycat/protocol/internal'
 import { CopycatError, TimeoutError } from '@copycat/utils'
 import type { Page, RequestQuery } from './request-query.ts'
-import { shortName } from './printable.ts'
+import { namesShownAs, shortName } from './printable.ts'
 
 /** A resource, and a page of those who use it. */
 export interface ResourceDetails {
@@ -17,19 +17,24 @@ export interface ResourceDetails {
 
 const pageSize = 100
 
+const shownEmptyKey = '""'
+
 /** Members list the users of a resource up to this offset. */
 const maxUserOffset = 10_000
 
 /** A page of the resources, by path or, with `sort=size`, the largest first. */
 export async function listResources(admin: AdminClient, parameters: RequestQuery): Promise<Page<ResourceStatus>> {
-  const options = { prefix: parameters.text('prefix'), limit: pageSize + 1 }
   const path = parameters.optionalText('after')
   const after = path === undefined ? undefined : { path, sizeBytes: parameters.optionalNumber('afterBytes') ?? 0 }
 
   const isBySize = parameters.text('sort') === 'size'
+  const read = (prefix: string): Promise<readonly ResourceStatus[] | undefined> => {
+    const options = { prefix, limit: pageSize + 1 }
+    return isBySize ? ifSupported(admin.largestResources({ ...options, after })) : admin.resources({ ...options, after: path })
+  }
   const found = await readResources(
     admin,
-    () => (isBySize ? ifSupported(admin.largestResources({ ...options, after })) : admin.resources({ ...options, after: path })),
+    () => firstFound(namesShownAs(parameters.text('prefix')), read),
     (resources) => resources?.length === 0,
   )
   if (found === undefined) throw new UnknownOperationError('the member cannot sort resources by size')
@@ -44,10 +49,14 @@ export async function describeResource(admin: AdminClient, parameters: RequestQu
   const path = parameters.text('path')
   const offset = parameters.optionalNumber('after') ?? 0
 
-  const page = { key: parameters.optionalText('key'), offset, limit: pageSize + 1 }
+  const typed = parameters.optionalText('key')
+  const keys = typed === undefined ? [undefined] : [...namesShownAs(typed), ...(typed === shownEmptyKey ? [''] : [])]
+  const readUsers = (key: string | undefined): Promise<readonly ResourceUserStatus[] | undefined> =>
+    ifSupported(admin.resourceUsers(path, { key, offset, limit: pageSize + 1 }))
+
   const [[status], users] = await readResources(
     admin,
-    () => Promise.all([admin.resources({ prefix: path, limit: 1 }), ifSupported(admin.resourceUsers(path, page))]),
+    () => Promise.all([admin.resources({ prefix: path, limit: 1 }), firstFound(keys, readUsers)]),
     ([[first]]) => first?.path !== path,
   )
   if (status?.path !== path) return null
@@ -57,6 +66,18 @@ export async function describeResource(admin: AdminClient, parameters: RequestQu
   const hasNext = users.length > pageSize && offset + pageSize <= maxUserOffset
   const next = hasNext ? { after: String(offset + pageSize) } : undefined
   return { status, users: { items, next }, isSummary: false, ...(users.length > pageSize && !hasNext && { isCut: true }) }
+}
+
+/** Reads with each name in turn, until something is found. Undefined: the member can't list it. */
+async function firstFound<Name, T>(
+  names: readonly Name[],
+  read: (name: Name) => Promise<readonly T[] | undefined>,
+): Promise<readonly T[] | undefined> {
+  for (const name of names) {
+    const found = await read(name)
+    if (found?.length !== 0) return found
+  }
+  return []
 }
 
 /** A member without data may answer that there is nothing. So that answer counts only after a majority has confirmed a leader. */

@@ -23,17 +23,25 @@ async function saveScreenshots(page: Page, prefix: string): Promise<void> {
   }
 }
 
-/** Checks that nothing is cut off, in both sizes. If SCREENSHOTS names a folder, saves pictures there, light and dark. */
+/**
+ * Checks that nothing is cut off or runs into the next cell, in both sizes.
+ * If SCREENSHOTS names a folder, saves pictures there, light and dark.
+ */
 export async function checkLayout(page: Page, name: string): Promise<void> {
   const folder = process.env['SCREENSHOTS']
 
   const tooWide = "[...document.querySelectorAll('html, .card')].filter((each) => each.scrollWidth > each.clientWidth).length"
+
+  const overprinted = `[...document.querySelectorAll('td')]
+    .filter((cell) => getComputedStyle(cell).overflowX === 'visible' && cell.scrollWidth > cell.clientWidth + 1)
+    .map((cell) => cell.textContent)`
 
   for (const size of ['narrow', 'wide'] as const) {
     await page.setViewportSize(sizes[size])
     if (folder !== undefined) await saveScreenshots(page, path.join(folder, `${name}-${size}`))
 
     expect.soft(await page.evaluate(tooWide), `${name}, ${size}`).toBe(0)
+    expect.soft(await page.evaluate(overprinted), `${name}, ${size}`).toEqual([])
   }
 }
 

@@ -55,3 +55,18 @@ it('only the last minutes are kept', () => {
   expect(history.view.points).toHaveLength(maxPoints)
   expect(history.view.points[0]!.at).toBe(5)
 })
+
+it('takes the commit index that restarted members catch up on for no load', () => {
+  const history = new ClusterHistory()
+  const indexes = [
+    [9_000, true],
+    [0, false],
+    [5_000, false],
+    [9_001, true],
+    [9_011, true],
+  ] as const
+
+  const points = indexes.map(([commitIndex, canWrite], at) => history.add(view(at * 1_000, { commitIndex, canWrite }), undefined))
+
+  expect(points.map(({ rate }) => rate)).toEqual([undefined, 0, undefined, undefined, 10])
+})

@@ -192,3 +192,39 @@ describe('the view of a cluster', () => {
     ])
   })
 })
+
+describe('members without a leader', () => {
+  const health = (message: string) => ({ isLive: true, isReady: false, canWrite: false, problems: [{ ...missing(3), message }] })
+  const nothing = { term: 0, lastIndex: 0, commitIndex: 0, lastApplied: 0 }
+  const starting = (id: number, reason: string) => answer(id, { ...nothing, state: 'starting', health: health(reason) })
+  const waiting = (id: number) => starting(id, 'it has no data: either its volume is missing, or `copycat init` has not been run')
+
+  it('wait for `copycat init` only if none of them is still loading its data', () => {
+    const loading = (id: number) => starting(id, 'it is reading its log and has reached entry 70')
+
+    expect(clusterView([waiting(1), waiting(2), waiting(3)], now)).toHaveProperty('awaitsInit')
+    expect(clusterView([loading(1), loading(2), waiting(3)], now)).not.toHaveProperty('awaitsInit')
+  })
+
+  it('have lost their majority if one is empty and one is down', () => {
+    const intact = answer(1, { health: health('') })
+    const empty = answer(2, { ...nothing, health: health('') })
+
+    expect(clusterView([intact, empty, silence(3)], now).lostMajority).toEqual({ online: 1, voters: 3, empty: [2] })
+    expect(clusterView([intact, empty, answer(3, { health: health('') })], now)).not.toHaveProperty('lostMajority')
+  })
+})
+
+it("lists a quota problem once, with the leader's figures, but each resource by itself", () => {
+  const problems = (size: string, entries: string): HealthProblem[] =>
+    [
+      `'/a1' is over quota: it has grown to ${size}`,
+      `'/a2' is over quota: it has grown to ${size}`,
+      `the cluster has memory for ${entries} more entries of 100 bytes: the state uses ${size} of 1.0 GiB`,
+    ].map((message) => ({ code: 'COPYCAT_QUOTA', message, since: 0 }))
+  const ofLeader = problems('1.0 MiB', '12,000')
+
+  const view = clusterView([answer(1, {}, problems('1023 KiB', '990')), answer(2, { state: 'leader' }, ofLeader), answer(3)], now)
+
+  expect(view.problems).toEqual(ofLeader.map((problem) => ({ ...problem, members: [1, 2] })))
+})

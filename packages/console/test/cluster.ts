@@ -113,13 +113,13 @@ interface WaitingMembers {
 }
 
 /** Starts three members as in production, without `bootstrap`, and doesn't wait for them to form a cluster. */
-export function startMembers(directory: string): WaitingMembers {
+export function startMembers(directory: string, ids: readonly number[] = [1, 2, 3]): WaitingMembers {
   const network = new LocalNetwork()
   const newTransport = (host?: string): LocalTransport =>
     new LocalTransport({ network, ...(host !== undefined && { host }), logger: silentLogger })
 
   const stop = new AbortController()
-  const openings = members.map(({ id }) =>
+  const openings = ids.map((id) =>
     CopycatReplica.open({ ...memberOptions(id, directory), transport: newTransport(), signal: stop.signal }).catch(
       () => undefined,
     ),
@@ -138,12 +138,21 @@ export function startMembers(directory: string): WaitingMembers {
 
 /** A cluster with the queue `/mails` that was stopped, and started again after members 2 and 3 had lost their volumes. */
 export async function loseTwoVolumes(): Promise<WaitingMembers> {
+  return startMembers(await directoryWithout(['2', '3']))
+}
+
+/** Like {@link loseTwoVolumes}, but only member 2 has lost its volume, and member 3 stays down. */
+export async function loseVolumeAndMember(): Promise<WaitingMembers> {
+  return startMembers(await directoryWithout(['2']), [1, 2])
+}
+
+async function directoryWithout(lostIds: readonly string[]): Promise<string> {
   const directory = temporaryDirectory()
   {
     await using cluster = await Cluster.open(directory)
     await failJobs(cluster, 1)
   }
 
-  for (const id of ['2', '3']) rmSync(path.join(directory, id), { recursive: true })
-  return startMembers(directory)
+  for (const id of lostIds) rmSync(path.join(directory, id), { recursive: true })
+  return directory
 }

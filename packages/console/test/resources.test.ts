@@ -74,6 +74,20 @@ it('names the holder of each key of a lock, page by page', async () => {
   expect(await json(`${served.url}resource?path=/order`)).toBeNull()
 })
 
+it('finds each key and path that is pasted as the page shows it', async () => {
+  await using cluster = await Cluster.open()
+  await using served = await serveConsole({ ...cluster.access, token })
+  const lock = await cluster.leader.create('/orders ', DistributedLock)
+  const shown = { ' a ': '␣a␣', 'b\u200b\t': 'b\\u200b\\u0009', 'c\r\nd': 'c↵d', 'e␣': 'e␣', 'f\\u0041': 'f\\u0041' }
+  await Promise.all(Object.keys(shown).map((key) => lock.forKey(key).lock()))
+
+  for (const key of Object.values(shown)) {
+    const details = await json(`${served.url}resource?path=/orders%20&key=${encodeURIComponent(key)}`)
+    expect(details).toMatchObject({ users: { items: [{ key }] } })
+  }
+  expect(await json(`${served.url}resources?prefix=/orders␣`)).toMatchObject({ items: [{ path: '/orders ' }] })
+})
+
 describe('with members of an older release', () => {
   const users = [{ session: 7, role: 'holder' }]
   const unknownMethod = () => Promise.reject(new ProtocolError('this server has no such admin method'))

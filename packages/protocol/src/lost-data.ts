@@ -31,3 +31,18 @@ export function lostVoters(asked: readonly Asked[], newest: readonly MemberRepor
   const emptyVoters = voters.filter(({ id }) => emptyIds.includes(id))
   return 2 * emptyVoters.length < voters.length + unknown.length ? [] : emptyIds
 }
+
+/** Whether a member is known to have no data. One that is starting or has failed reports an empty log whatever its disk holds. */
+export function isEmptyMember(report: MemberReport): boolean {
+  const { state, lastIndex, health } = report
+  if (state === 'follower') return lastIndex === 0
+  return state === 'starting' && health.problems.some(({ message }) => message.includes('has no data'))
+}
+
+/** The members that run but can't help to elect a leader, because they have lost their data. A new cluster has none. */
+export function membersWithoutVote(reports: readonly MemberReport[]): MemberId[] {
+  const hasHadData = reports.some(({ term, lastIndex }) => term > 0 || lastIndex > 0)
+  if (!hasHadData || reports.some(({ state }) => state === 'leader')) return []
+
+  return [...new Set(reports.filter(isEmptyMember).map(({ memberId }) => memberId))].sort((a, b) => a - b)
+}

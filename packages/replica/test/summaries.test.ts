@@ -79,7 +79,7 @@ describe('the summary that an operator sees', () => {
     await expect(waiting).rejects.toMatchObject({ code: 'COPYCAT_ABORTED' })
   })
 
-  it('counts the holders of a semaphore, not their permits', async () => {
+  it('counts the holders of a semaphore, and all its permits and the free ones', async () => {
     const { replica, admin, user } = await openReplica()
     const semaphore = await replica.create('/semaphore', DistributedSemaphore)
     await semaphore.initialize(3)
@@ -87,7 +87,8 @@ describe('the summary that an operator sees', () => {
     await semaphore.acquire(2)
 
     const users = [{ ...user, role: 'holder', since: recently }]
-    expect(await admin.resources()).toEqual([{ path: '/semaphore', type: 'semaphore', counts: { held: 1, waiting: 0 }, users }])
+    const counts = { held: 1, waiting: 0, permits: 3, free: 1 }
+    expect(await admin.resources()).toEqual([{ path: '/semaphore', type: 'semaphore', counts, users }])
   })
 
   it('names the members of a group', async () => {

@@ -144,7 +144,8 @@ export class PermitStateMachine extends SlicedStateMachine {
   override summarize(): StateSummary {
     const { held, waiting } = this
     const users = [...usersOf('holder', held.values()), ...usersOf('waiter', waiting.values())]
-    return { counts: { held: held.size, waiting: waiting.size }, users }
+    const permits = this.size === 'changeable' && { permits: this.total, free: Math.max(0, this.available(noKey)) }
+    return { counts: { held: held.size, waiting: waiting.size, ...permits }, users }
   }
 
   override listUsers(key?: string): Iterable<ResourceUser> {
