@@ -193,7 +193,7 @@ describe("a step's error", () => {
       }),
     )
 
-    expect(job).toMatchObject(failedWith(/step 'charge' .*declined.* add a new job/))
+    expect(job).toMatchObject(failedWith(/step 'charge' .*declined.* retry from that step/))
     expect(job).toMatchObject({ attemptsMade: 1, steps: [{ name: 'charge', error: { message: 'declined' } }, { name: 'alert' }] })
   })
 
