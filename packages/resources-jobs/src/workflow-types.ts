@@ -104,13 +104,14 @@ export type JobMessage<M = unknown, Name extends string = MessageName<M>> = {
  */
 export interface MessageOptions {
   /**
-   * Deduplicates: a job takes only one message with this key, so sending it again is safe. At most 1,024 bytes.
+   * Deduplicates: a job takes only one message with this key, so sending it again is safe. At most 1,024 bytes. A job
+   * that restarts may forget all but its latest 1,000 keys.
    * @default none
    */
   readonly key?: string | undefined
   /**
    * The name of the only wait that may take the message, which need not have begun yet. If that wait is over or already has its
-   * answer, the call rejects with `COPYCAT_WAIT_OVER`. It needs revision 4.
+   * answer, the call rejects with `COPYCAT_WAIT_OVER`. A restart forgets which waits are over. It needs revision 4.
    * @default any wait
    */
   readonly step?: string | undefined

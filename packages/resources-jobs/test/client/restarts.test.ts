@@ -29,7 +29,7 @@ describe('a restart', () => {
     expect({ log, id: (await queue.get({ key: 'agent' }))?.id }).toEqual({ log: ['root 1', 'again 1'], id })
   })
 
-  it('keeps unread messages, and recognizes their keys in the next run, but not for ever', async () => {
+  it('keeps unread messages, and still knows their keys some runs later', async () => {
     const read: unknown[] = []
     const { queue, id, job } = await start(async (job) => job.restart(String(read.push(await waitToGo(job)))))
     const send = async (value: string) => (await queue.send(id, 'go', value, { key: value })).isNew
@@ -38,7 +38,21 @@ describe('a restart', () => {
     expect({ read, isNew: await send('c') }).toEqual({ read: ['a', 'b'], isNew: true })
     await job()
 
-    expect([await send('c'), await send('a')]).toEqual([false, true])
+    expect([await send('c'), await send('a')]).toEqual([false, false])
+  })
+
+  it('forgets the keys of messages only behind 1,000 later ones', async () => {
+    const { queue, id, job } = await start(async (job) => {
+      for (let n = 0; n < 500; n++) await job.waitForMessage(`next ${n}`, 'go')
+      return job.restart('again')
+    })
+    const send = async (key: number) => (await queue.send(id, 'go', undefined, { key: String(key) })).isNew
+    for (let first = 0; first < 2_000; first += 500) {
+      await Promise.all(Array.from({ length: 500 }, (_, n) => send(first + n)))
+      await job()
+    }
+
+    expect([await send(1_000), await send(999)]).toEqual([false, true])
   })
 
   it('keeps its place in an ordered group, and its parent waits for the last run', async () => {

@@ -29,7 +29,7 @@ export function add(state: ModelState, options: TaggedOptions, id: number, delay
   const job: ModelJob = {
     ...{ id, options, isScheduled, state: 'waiting', since: 0, changes: 0, due: [0, 0], place: undefined, isRepeated: false },
     ...{ attempts: 0, interruptions: 0, round: 0, attempt: undefined, keepsGroup: false, isSuperseded: false, steps: new Map() },
-    ...{ failures: [], unread: [], messageKeys: new Map(), received: new Map(), children: [] },
+    ...{ failures: [], unread: [], messageKeys: new Set(), received: new Map(), children: [] },
     ...{ isWrittenOff: false, wasSkipped: false, restarts: 0, storedCleanups: new Map(), cleanups: [] },
   }
   state.jobs.set(id, job)

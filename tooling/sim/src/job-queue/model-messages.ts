@@ -68,7 +68,7 @@ export function handOn(state: ModelState, ended: ModelJob, add: (options: Tagged
 
 function put(job: ModelJob, message: ModelMessage): void {
   job.unread = [...job.unread, message].sort((a, b) => a.number - b.number)
-  if (message.key !== '') job.messageKeys.set(message.key, job.restarts)
+  if (message.key !== '') job.messageKeys.add(message.key)
 }
 
 /** Whether the message addresses a wait that has ended, or has its answer. */

@@ -10,8 +10,6 @@ export function restart(state: ModelState, job: ModelJob): void {
   job.steps.clear()
   job.received.clear()
 
-  // The key of a message lasts for the rest of its run, and for the next one.
-  for (const [key, run] of job.messageKeys) if (run < job.restarts) job.messageKeys.delete(key)
   Object.assign(job, { attempts: 0, interruptions: 0, place: undefined, tally: undefined, wait: undefined })
   job.restarts += 1
   job.round += 1

@@ -169,8 +169,7 @@ export interface ModelJob {
   /** The numbers of all attempts that have failed from revision 2 on. */
   readonly failures: number[]
   unread: readonly ModelMessage[]
-  /** Each with the `restarts` at which it came. */
-  readonly messageKeys: Map<string, number>
+  readonly messageKeys: Set<string>
   restarts: number
   /** The body of the message that each wait has taken, or `''` after its timeout. */
   readonly received: Map<string, string>

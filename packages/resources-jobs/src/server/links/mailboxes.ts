@@ -16,6 +16,10 @@ import { idMap, recordMap } from '../tables.ts'
 // Decides replicated state.
 const removalsPerUnit = 8
 
+/** A job that restarts remembers at least this many of its latest keys. */
+// Decides replicated state.
+const keysPerGeneration = 1_000
+
 /** An unread message, and the sequence number under which it is stored. */
 export interface NumberedMessage extends StoredMessage {
   readonly number: number
@@ -121,9 +125,11 @@ export class Mailboxes {
     if (key !== '') this.keys.set(numberKey(id) + key, true)
   }
 
-  /** A job without end would collect keys for ever, so each stays for the rest of its run and for the next one. */
+  /** A job without end would collect keys for ever. They go by generations, because a run may last only milliseconds. */
   ageKeys(id: number): void {
     const keys = [...this.keysOf(id)].map((key) => numberKey(id) + key)
+    if (keys.filter((key) => this.keys.get(key)).length < keysPerGeneration) return
+
     this.removeEach(keys, (key) => (this.keys.get(key) === true ? this.keys.set(key, false) : this.keys.delete(key)))
   }
 
