@@ -48,7 +48,10 @@ export function readPages(agents: Agents, read: (url: string, signal: AbortSigna
   return agents.work({ read: (job) => read(job.data, job.signal) }, { concurrency: 4 })
 }
 
-/** Answers the wait that `get(id)` shows as `waitsFor.step`. A late or second answer rejects with `COPYCAT_WAIT_OVER`. */
+/**
+ * Answers the wait that `get(id)` shows as `waitsFor.step`. A late or second answer reaches no other wait. It rejects with
+ * `COPYCAT_WAIT_OVER`, or stays unread if the job has restarted since.
+ */
 export async function decide(agents: Agents, id: number, step: string, decision: keyof Messages): Promise<void> {
   await agents.send(id, decision, undefined, { step })
 }

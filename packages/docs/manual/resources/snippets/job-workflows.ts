@@ -47,22 +47,22 @@ const album = await photos.add(['a.jpg', 'bc.jpg'])
 assert.equal(await photos.result(album.id), 11)
 
 const trips = await copycat.create('/trips', DistributedJobQueue<string>)
-const rooms = new Set<string>()
+const bookings = new Map<string, string>()
 
 // #region cleanup
 await trips.work({
   async trip(job) {
-    await job.addCleanup('free the room', { name: 'free', data: job.data })
-    await job.step('book', () => rooms.add(job.data))
+    await job.addCleanup('free the room', { name: 'free', data: String(job.id) })
+    await job.step('book', () => bookings.set(String(job.id), job.data))
     await job.waitForMessage('payment', 'paid')
   },
-  free: (job) => void rooms.delete(job.data),
+  free: (job) => void bookings.delete(job.data),
 })
 // #endregion cleanup
 
 const trip = await trips.add('room 12', { name: 'trip' })
 await cluster.advance(1_000)
-assert.equal(rooms.size, 1)
+assert.equal(bookings.size, 1)
 await trips.cancel(trip.id)
 await cluster.advance(1_000)
-assert.equal(rooms.size, 0)
+assert.equal(bookings.size, 0)
