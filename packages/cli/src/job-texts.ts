@@ -113,7 +113,7 @@ export function jobText(job: ListedJob): string {
     Data: mayHaveDroppedData(job) ? [job.isHistoryDropped === true ? 'None is kept.' : droppedData] : value(job.data),
     Progress: value(job.progress),
     Steps: job.isHistoryDropped === true ? [droppedHistory] : timelineOf(job).flatMap(stepLines),
-    'Unread messages': (job.messages ?? []).map(messageText),
+    'Unread messages': (job.messages ?? []).flatMap(messageLines),
     'Clean-ups': (job.cleanups ?? []).map(({ step, id }) => `${visibleName(step)}: ${id === undefined ? 'stored' : `job ${id}`}`),
     Result: value(job.result),
     'Failed attempts': job.failures.map(failureText),
@@ -192,6 +192,10 @@ function stepLines({ name, kind, outcome, startedAt, endedAt, dueAt, attempts: t
   const summary =
     outcome === 'completed' && text !== '' ? text : `${outcome}${outcome === 'failed' ? ' with' : ''} ${text}`.trimEnd()
   return [`${visibleName(name)}: ${summary}`, `  ${facts.filter(Boolean).join(', ')}`]
+}
+
+function messageLines(message: NonNullable<ListedJob['messages']>[number]): string[] {
+  return [messageText(message), ...(message.sentAt === undefined ? [] : [`  sent ${timeText(message.sentAt)}`])]
 }
 
 function failureText(failure: ListedJob['failures'][number]): string {

@@ -122,6 +122,7 @@ describe('the commands for jobs', () => {
     expect(await run('jobs', 'send', '/refunds', child, 'aprove', '--key', 'a')).toContain("and waits for the message 'approve'")
     expect(await run('jobs', 'send', '/refunds', child, 'aprove', '--key', 'a')).toContain('nothing was sent')
     expect(await run('jobs', 'show', '/refunds', child)).toMatch(/^unread +1 message$/m)
+    expect(await run('jobs', 'show', '/refunds', child)).toMatch(new RegExp(`Unread messages\n  'aprove'\n    sent ${time}\n`))
 
     await run('jobs', 'send', '/refunds', child, 'approve', '{"by":"grace"}', '--step', 'another decision')
     expect(await run('jobs', 'send', '/refunds', child, 'approve', '{"by":"ada"}')).toBe(`Sent the message to job ${child}.\n`)

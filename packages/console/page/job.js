@@ -67,7 +67,7 @@ function pageOf(path, job, state) {
       ([head, text]) => text !== undefined && card(head, h('pre', {}, text)),
     ),
     timeline.length > 0 && card('Timeline', timelineOf(path, job, state)),
-    messages.length > 0 && card('Unread messages', h('pre', {}, messages.join('\n'))),
+    messages.length > 0 && card('Unread messages', h('pre', {}, messages.map(messageLine).join('\n'))),
     job.cleanups && card('Clean-ups', table(cleanupColumns, job.cleanups)),
     failures.length > 0 && card('Failed attempts', table(failureColumns(state), failures.toReversed())),
   ]
@@ -76,6 +76,9 @@ function pageOf(path, job, state) {
     h('div.columns', {}, h('div.stack', {}, cards), card('Details', h('dl', {}, detailsOf(path, job, state)))),
   ]
 }
+
+/** @param {JobDetails['messages'][number]} message */
+const messageLine = ({ text, sentAt }) => (sentAt === undefined ? text : `${dateAndClock(sentAt)}  ${text}`)
 
 /**
  * @param {string} title

@@ -69,7 +69,7 @@ export interface JobDetails
   readonly earlierSteps: number
   readonly childCounts: AnyJob['children']
   /** The first of the unread messages. */
-  readonly messages: readonly string[]
+  readonly messages: readonly { readonly text: string; readonly sentAt: number | undefined }[]
   readonly data: string | undefined
   readonly result: string | undefined
   readonly progress: string | undefined
@@ -130,7 +130,7 @@ export function jobDetails({ job: whole, firstStep, hasLaterSteps }: Glance): Jo
     })),
     earlierSteps: firstStep,
     childCounts: childCountsOf(whole),
-    messages: messages.map((message) => wholeLine(messageText(message))),
+    messages: messages.map((message) => ({ text: wholeLine(messageText(message)), sentAt: message.sentAt })),
     ...(job.cleanups && { cleanups: job.cleanups.map(({ step, id }) => ({ step: wholeName(step), id })) }),
     failures: job.failures.map((failure) => ({ ...failure, error: wholeLine(failure.error) })),
     errors: errorChainOf(error).map((each) => ({

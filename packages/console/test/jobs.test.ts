@@ -104,6 +104,7 @@ it('shows the clean-ups of a failed job, and says why they keep it from being re
 
   expect(await get(`job?path=/mails&id=${id}`)).toMatchObject({
     failedStep: 'book↵',
+    messages: [{ text: "'unread' 1n", sentAt: expect.any(Number) }],
     cleanups: [{ step: 'free↵car', id: car }, { id: room }],
   })
   expect(await get('jobs?path=/mails&state=delayed')).toMatchObject({ items: [{ id: room, cleanupOf: id, isHeld: true }] })

@@ -38,13 +38,16 @@ function endOfSleep(
 }
 
 export function storyInfoOf(story: Story, decode: Decode): Partial<JobInfo<never, never>> {
-  const { restarts, failedStep, isHistoryLost, messages, cleanups, cleanupOf } = story
+  const { restarts, failedStep, isHistoryLost, messages, messageTimes = [], cleanups, cleanupOf } = story
   return {
     ...(restarts > 0 && { restarts }),
     ...(failedStep !== '' && { failedStep }),
     ...(isHistoryLost && { isHistoryDropped: true }),
     ...(messages.length > 0 && {
-      messages: messages.map(({ name, body }) => ({ name, value: decode<JobMessage>(body)?.value })),
+      messages: messages.map(({ name, body }, at) => {
+        const sentAt = messageTimes[at] ?? 0
+        return { name, value: decode<JobMessage>(body)?.value, ...(sentAt > 0 && { sentAt }) }
+      }),
     }),
     ...(cleanups.length > 0 && { cleanups: cleanups.map(({ step, id }) => ({ step, id: id === 0 ? undefined : id })) }),
     ...(cleanupOf !== 0 && { cleanupOf }),

@@ -61,7 +61,7 @@ const jobView = openResult(
   {
     attempts: recordField<NonNullable<LinkedJob['attempts']>>({ total: countField, counted: countField }),
     isWrittenOff: flagField,
-    story: openResult(storyField),
+    story: openResult(storyField, { messageTimes: listField(countField, unlimited) }),
     firstStep: countField,
     isLeftBehind: flagField,
   },

@@ -159,9 +159,11 @@ export interface Story {
   readonly cleanups: readonly { readonly step: string; readonly id: number }[]
   /** The job after which this one cleans up. 0: none. */
   readonly cleanupOf: number
+  /** When each of `messages` was sent, or 0 if that isn't stored. Present if it is for one of them. */
+  readonly messageTimes?: readonly number[] | undefined
 }
 
-export const storyField: FieldCodec<Story> = recordField<Story>({
+export const storyField: FieldCodec<Omit<Story, 'messageTimes'>> = recordField<Omit<Story, 'messageTimes'>>({
   stepCount: countField,
   restarts: countField,
   failedStep: nameField,

@@ -65,7 +65,8 @@ export function findJobs(queue: QueueState, request: ListRequest): FoundJobs<Lin
 
     let found = withLinks(queue, job, isBrief, request.steps)
     // A row shows no messages, which would take up most of a page.
-    if (request.steps !== undefined && found.story !== undefined) found = { ...found, story: { ...found.story, messages: [] } }
+    if (request.steps !== undefined && found.story !== undefined)
+      found = { ...found, story: { ...found.story, messages: [], messageTimes: undefined } }
     jobs.push(found)
     bytes += bytesOf(found)
   }

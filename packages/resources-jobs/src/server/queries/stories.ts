@@ -1,6 +1,6 @@
 import { type JobRecord, sizeOfStep, type Step, wakeUpStep } from '../../formats/job-records.ts'
 import { droppedDataMark, firstStepLimits } from '../../formats/step-records.ts'
-import type { LinkedJob, Message, Story } from '../../formats/workflow-records.ts'
+import type { LinkedJob, StoredMessage, Story } from '../../formats/workflow-records.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** Bytes of messages after which a view leaves out the rest. It has at least one. */
@@ -15,14 +15,17 @@ export function storyOf(state: QueueState, job: JobRecord, isBrief: boolean): St
 
   const stored = cleanups.storedBy(id).map(({ step }) => ({ step, id: 0 }))
   const added = cleanups.addedFor(id).map((cleanup) => ({ step: cleanup.step, id: cleanup.id }))
+  const unread = isBrief ? [] : firstOf(mailboxes.hasMessages(id) ? mailboxes.messagesOf(id) : histories.messagesOf(id))
+  const messageTimes = unread.map(({ sentAt = 0 }) => sentAt)
   return {
     stepCount: isBrief ? 0 : jobs.steps.countOf(job),
     restarts: restarts.get(id) ?? 0,
     failedStep: tallies.culpritOf(job) ?? '',
     isHistoryLost: histories.isLost(id),
-    messages: isBrief ? [] : firstOf(mailboxes.hasMessages(id) ? mailboxes.messagesOf(id) : histories.messagesOf(id)),
+    messages: unread.map(({ name, body }) => ({ name, body })),
     cleanups: isBrief ? [] : [...added, ...stored],
     cleanupOf: cleanups.addedAs(id)?.origin ?? 0,
+    ...(messageTimes.some((time) => time > 0) && { messageTimes }),
   }
 }
 
@@ -32,12 +35,12 @@ export function bytesOfStory({ messages, cleanups }: Story): number {
   return texts.reduce((sum, { length }) => sum + 64 + length, 0)
 }
 
-function firstOf(messages: Iterable<Message>): Message[] {
-  const first: Message[] = []
+function firstOf(messages: Iterable<StoredMessage>): StoredMessage[] {
+  const first: StoredMessage[] = []
   let bytes = 0
-  for (const { name, body } of messages) {
-    first.push({ name, body })
-    bytes += name.length + body.length
+  for (const message of messages) {
+    first.push(message)
+    bytes += message.name.length + message.body.length
     if (bytes >= maxMessageBytes) break
   }
   return first
