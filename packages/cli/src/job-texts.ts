@@ -181,13 +181,24 @@ export function queueLimitsText(settings: JobQueueSettings): string {
   return limits.length === 0 ? '' : `The queue's limits: ${limits.join('; ')}.\n\n`
 }
 
-function stepLines({ name, kind, outcome, startedAt, endedAt, dueAt, attempts: tries, text }: TimelineEntry): string[] {
+function stepLines({
+  name,
+  kind,
+  outcome,
+  startedAt,
+  endedAt,
+  dueAt,
+  attempts: tries,
+  isPartial,
+  text,
+}: TimelineEntry): string[] {
+  const atLeast = isPartial === true ? 'at least ' : ''
   const facts = [
     kind,
     startedAt !== undefined && timeText(startedAt),
-    startedAt !== undefined && endedAt !== undefined && `took ${durationText(Math.max(0, endedAt - startedAt))}`,
+    startedAt !== undefined && endedAt !== undefined && `took ${atLeast}${durationText(Math.max(0, endedAt - startedAt))}`,
     dueAt !== undefined && `until ${timeText(dueAt)}`,
-    tries !== undefined && countText(tries, 'attempt'),
+    tries !== undefined && atLeast + countText(tries, 'attempt'),
   ]
   const summary =
     outcome === 'completed' && text !== '' ? text : `${outcome}${outcome === 'failed' ? ' with' : ''} ${text}`.trimEnd()

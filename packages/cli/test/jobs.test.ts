@@ -70,6 +70,7 @@ describe('the commands for jobs', () => {
 
     const shown = await run('jobs', 'show', '/trips', trip)
     expect(shown).toMatch(/^failed +in the step 'book'$/m)
+    expect(shown).toMatch(new RegExp(`book: failed with .*\n    step, ${time}, took .*, 1 attempt\n`))
     expect(shown).toContain(`Clean-ups\n  free car: job ${car}\n  free room: job ${room}\n`)
     expect(await run('jobs', 'show', '/trips', room)).toContain(
       `waits     for the earlier clean-ups of job ${trip}\ncleans    up after job ${trip}\n`,

@@ -38,15 +38,16 @@ export function timelineOf(path, { id, timeline, earlierSteps }, { now, isReadOn
  * @param {JobDetails['timeline'][number]} entry
  * @param {number} now
  */
-function factsOf({ kind, outcome, startedAt, endedAt, dueAt, attempts }, now) {
+function factsOf({ kind, outcome, startedAt, endedAt, dueAt, attempts, isPartial }, now) {
+  const atLeast = isPartial ? 'at least ' : ''
   const isUnderWay = outcome === 'sleeping' || outcome === 'waiting'
   const facts = [
     kind,
     startedAt !== undefined && dateAndClock(startedAt),
-    startedAt !== undefined && endedAt !== undefined && `took ${duration(endedAt - startedAt)}`,
+    startedAt !== undefined && endedAt !== undefined && `took ${atLeast}${duration(endedAt - startedAt)}`,
     startedAt !== undefined && isUnderWay && `${duration(now - startedAt)} so far`,
     dueAt !== undefined && `${outcome === 'sleeping' ? 'ends' : 'times out'} ${relative(dueAt, now)}`,
-    attempts !== undefined && counted(attempts, 'attempt'),
+    attempts !== undefined && atLeast + counted(attempts, 'attempt'),
   ]
   return facts.filter(Boolean).join(' · ')
 }

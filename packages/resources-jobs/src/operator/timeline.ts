@@ -1,4 +1,5 @@
 import { displayValue } from '@copycat/utils'
+import { failureLimits } from '../formats/failures.ts'
 import { titleOf } from '../job-search.ts'
 import type { JobInfo } from '../job-types.ts'
 import type { StepInfo } from '../workflow-types.ts'
@@ -17,6 +18,8 @@ export interface TimelineEntry {
   /** When a sleep or a wait that is under way will end at the latest. */
   readonly dueAt: number | undefined
   readonly attempts: number | undefined
+  /** True if the times and attempts cover only the failed attempts that the job remembers, and there may have been more. */
+  readonly isPartial?: boolean
   /** Its value, message, counts or error. */
   readonly text: string
   /** False if the queue would refuse a retry from here, as far as these steps show. */
@@ -55,9 +58,39 @@ export function timelineOf(job: AnyJob, isLatest: boolean = true): TimelineEntry
   }
   if (failedStep !== undefined && !steps.some(({ name }) => name === failedStep)) {
     const text = error === undefined ? '' : titleOf(error).slice(0, maxTextLength)
-    entries.push({ ...noFacts, name: failedStep, kind: kinds.step, outcome: 'failed', text, isRetriable: state === 'failed' })
+    const facts = failureFactsOf(job)
+    entries.push({
+      ...noFacts,
+      ...facts,
+      name: failedStep,
+      kind: kinds.step,
+      outcome: 'failed',
+      text,
+      isRetriable: state === 'failed',
+    })
   }
   return entries
+}
+
+/**
+ * A failed attempt doesn't name its step. So those since the last stored step are taken for the failed step's, with whatever
+ * else the handler did in them.
+ */
+function failureFactsOf({ failures, steps, attemptsMade }: AnyJob): Partial<TimelineEntry> {
+  const storedAt = steps.at(-1)?.endedAt ?? 0
+  // A retry or a restart numbers the attempts anew.
+  const runStart = failures.findLastIndex(({ attempt }, at) => attempt <= (failures[at - 1]?.attempt ?? Infinity))
+  const own = failures.slice(runStart).filter(({ startedAt, duration }) => startedAt + duration >= storedAt)
+  const [first] = own
+  const last = own.at(-1)
+  if (first === undefined || last?.attempt !== attemptsMade) return {}
+
+  return {
+    startedAt: Math.max(first.startedAt, storedAt),
+    endedAt: last.startedAt + last.duration,
+    attempts: own.length,
+    isPartial: own.length === failureLimits.count && first.attempt > 1 && first.startedAt > storedAt,
+  }
 }
 
 /** Whether a retry can't forget this step. */
