@@ -15,7 +15,7 @@ import {
 } from '@copycat/resources-jobs/internal'
 import { displayValue } from '@copycat/utils'
 import { escapeControls } from '@copycat/utils/internal'
-import { countText, durationText, timeText } from './quantities.ts'
+import { countText, durationText, intervalText, timeText } from './quantities.ts'
 import { table } from './table.ts'
 
 // A job's strings and values are untrusted input. So each is printed with a bounded length, and without control characters.
@@ -145,7 +145,7 @@ export function schedulesText(schedules: readonly ScheduleInfo<unknown>[], now: 
     return [
       shortened(name),
       schedule.cron === undefined
-        ? `every ${schedule.every / 1_000} s`
+        ? `every ${intervalText(schedule.every)}`
         : shortened(`${schedule.cron} (${schedule.timeZone ?? 'UTC'})`),
       `${timeText(next)} (in ${durationText(Math.max(0, next - now))})`,
       last?.id ?? '',

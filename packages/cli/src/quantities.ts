@@ -13,6 +13,16 @@ export function durationText(milliseconds: number): string {
   return `${Math.floor(milliseconds / size)} ${unit}`
 }
 
+/** A time in milliseconds without rounding, as a setting must be shown. It reads like `interval` of the console's page. */
+export function intervalText(milliseconds: number): string {
+  const [unit, size] = timeUnits.find(([, each]) => milliseconds % each === 0) ?? ['s', 1_000]
+  const count = milliseconds / size
+  if (unit === 's') return `${count} s`
+
+  const days = count === 1 ? 'day' : 'days'
+  return `${count.toLocaleString('en')} ${unit === 'd' ? days : unit}`
+}
+
 /** `1 member`, `2 members`. */
 export function countText(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`

@@ -316,6 +316,21 @@ describe('the commands for jobs', () => {
     )
   })
 
+  it('list an interval in the largest unit that needs no rounding', async () => {
+    const { run, mails } = await openFailed()
+    const intervals = {
+      '1 day': 86_400_000,
+      '2 days': 172_800_000,
+      '36 h': 129_600_000,
+      '1,441 min': 86_460_000,
+      '90.5 s': 90_500,
+    }
+    for (const [name, every] of Object.entries(intervals)) await mails.schedule(name, { every }, { to: 'all' })
+
+    const listed = await run('jobs', 'schedules', '/mails')
+    for (const text of Object.keys(intervals)) expect(listed).toMatch(new RegExp(`^${text} +every ${text} `, 'm'))
+  })
+
   it('retry, remove and cancel the jobs that are named, and say which stay as they are', async () => {
     const { run, mails, ids } = await openFailed()
 
