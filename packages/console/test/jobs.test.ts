@@ -89,6 +89,16 @@ it('shows what a job waits for, and sends it a message', async () => {
   expect(await mails.result(id)).toBe('ada')
 })
 
+it('narrows the waiting workflows to those that wait for one message', async () => {
+  const { mails, get } = await open()
+  await mails.work((job) => job.waitForMessage('decision', job.data === 'refund' ? 'approve' : 'sign'))
+  const [refund] = await mails.addBulk([{ data: 'refund' }, { data: 'contract' }])
+  await vi.waitFor(async () => expect(await mails.counts()).toMatchObject({ awaitingMessage: 2 }))
+
+  for (const list of ['awaiting', 'awaitingMessage'])
+    expect(await get(`jobs?path=/mails&state=${list}&search=approve`)).toMatchObject({ items: [{ id: refund!.id }] })
+})
+
 it('shows the clean-ups of a failed job, and says why they keep it from being retried', async () => {
   const { mails, get, change } = await open()
   await mails.work({
