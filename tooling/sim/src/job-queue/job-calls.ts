@@ -64,6 +64,8 @@ export class JobCalls {
   plan(random: SeededRandom, kind: Chore['kind'] = 'plain', fixed: Partial<TaggedOptions> = {}): PlannedJob {
     const atMostOnce = random.chance(1, 5)
     const delay = random.between(-200, 2_000)
+    // The model learns the time of day from the queue's first entry.
+    const { timeOfDay } = this.model.state
     return this.planned(kind, {
       name: random.pick(jobNames),
       priority: random.pick([-(2 ** 31), -1, 0, 0, 0, 0, 40, 2 ** 31 - 1]),
@@ -73,7 +75,7 @@ export class JobCalls {
       maxInterruptions: random.pick([1, 2, undefined]),
       backoff: { delay: random.pick([0, 100, 400]) },
       attemptTimeout: random.chance(1, 4) ? random.logBetween(20, 800) : undefined,
-      ...random.pick([{}, {}, {}, {}, { delay }, { runAt: this.model.state.timeOfDay + delay }]),
+      ...random.pick([{}, {}, {}, {}, { delay }, timeOfDay === 0 ? {} : { runAt: timeOfDay + delay }]),
       ...(random.chance(1, 3) && {
         key: random.pick(sharedKeys),
         keyTtl: random.pick([0, 1_500]),
