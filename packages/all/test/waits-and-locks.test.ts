@@ -63,8 +63,15 @@ it.each<[string, Handler]>([
     'beside a callback of withLock',
     async (job, lock) => {
       const left = Promise.withResolvers<void>()
-      await new Promise((entered) => void lock.withLock(() => Promise.all([left.promise, entered(undefined)])))
-      await Promise.all([job.sleep('nap', 1_000), left.resolve()])
+      const entered = Promise.withResolvers<void>()
+      void lock.withLock(() => {
+        entered.resolve()
+        return left.promise
+      })
+      await entered.promise
+      const nap = job.sleep('nap', 1_000)
+      left.resolve()
+      await nap
     },
   ],
 ])('allows a wait %s', async (_, handler) => {

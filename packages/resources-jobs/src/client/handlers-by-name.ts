@@ -1,5 +1,5 @@
 import { checkCallback, ConfigurationError } from '@copycat/utils'
-import { limits } from '../formats/fields.ts'
+import { maxWorkerNames } from '../formats/fields.ts'
 import type { JobHandler } from '../job-types.ts'
 import { checkName } from './job-options.ts'
 
@@ -26,8 +26,8 @@ export function resolveHandlers<T, R>(given: unknown): ResolvedHandlers<T, R> {
     throw new ConfigurationError('work(handler)', given, 'must be a function, or a plain object with one for each job name')
 
   const handlers = new Map<string | undefined, JobHandler<T, R>>(Object.entries(given))
-  if (handlers.size === 0 || handlers.size > limits.names)
-    throw new ConfigurationError('work(handler)', given, `must have a function for each of 1 to ${limits.names} job names`)
+  if (handlers.size === 0 || handlers.size > maxWorkerNames)
+    throw new ConfigurationError('work(handler)', given, `must have a function for each of 1 to ${maxWorkerNames} job names`)
 
   for (const [name, handler] of handlers) {
     checkName('a job name in work(handler)', name)

@@ -26,9 +26,11 @@ export const limits = {
   /** Maximum workers, and maximum pending `result` calls, of one session in one queue. */
   workers: 64,
   waiters: 20_000,
-  /** Job names that one worker takes. */
-  names: 1000,
 } as const
+
+/** How many job names one worker can take. */
+// Decides replicated state.
+export const maxWorkerNames = 1_000
 
 /** How a limit of `Infinity` is stored. */
 // Decides replicated state.

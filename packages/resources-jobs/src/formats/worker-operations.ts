@@ -18,7 +18,7 @@ import {
 import type { SessionId } from '@copycat/utils'
 import type { JobState } from '../job-types.ts'
 import { smallResultBytes } from './family-records.ts'
-import { limits, nameField, readAtMost, readText, shortOpaque, unlimited } from './fields.ts'
+import { limits, maxWorkerNames, nameField, readAtMost, readText, shortOpaque, unlimited } from './fields.ts'
 import { type Assignment, assignmentField, jobStates, type Step, stepsField, stopField, type StopReason } from './job-records.ts'
 import { type OpenInput, openInput } from './open-records.ts'
 
@@ -81,7 +81,7 @@ export interface NamedRegistration extends WorkerRegistration {
 }
 
 export const namedRegistrationInput: OpenInput<NamedRegistration> = openInput(
-  recordField<NamedRegistration>({ ...registrationFields, names: listField(nameField, limits.names) }),
+  recordField<NamedRegistration>({ ...registrationFields, names: listField(nameField, maxWorkerNames) }),
 )
 
 /** Like {@link StartWorker}, for a worker with a handler for each name. */

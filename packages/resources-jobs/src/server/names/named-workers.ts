@@ -1,6 +1,6 @@
 import { countField, listField, numberKey, recordField, textField, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable } from '@copycat/state-machine'
-import { limits, nameField } from '../../formats/fields.ts'
+import { maxWorkerNames, nameField } from '../../formats/fields.ts'
 import { prefixOf, recordMap } from '../tables.ts'
 import { namePrefixIn } from './name-keys.ts'
 
@@ -20,7 +20,7 @@ const freeWorkerField = recordField<FreeWorker>({ id: countField, busy: countFie
 /** The workers that take only jobs with certain names. */
 export class NamedWorkers {
   /** The names of each worker, by its id. */
-  private readonly names = recordMap(listField(nameField, limits.names))
+  private readonly names = recordMap(listField(nameField, maxWorkerNames))
   /** For each name, the workers that have room, in round-robin order. */
   private readonly free = versionedMapOf(freeWorkerField)
   /** What follows the name in the keys that a worker has in {@link free}, by its id. */
