@@ -184,20 +184,12 @@ const consequencesOf = (target) => request('consequences', target, { signal: Abo
 async function sendMessage(target, wait) {
   prepareMessage(target.id, wait, await consequencesOf(target))
   const address = { ...target, step: decodeURIComponent(wait.encodedStep), restarts: String(wait.restarts) }
-  // `randomUUID` is missing on pages without HTTPS.
-  const prefix = crypto.getRandomValues(new Uint32Array(4)).join('-')
-  /** @type {string[]} */
-  const tried = []
 
   for (let message = await askForMessage(''); message !== undefined;) {
-    // Only the same message has the same key, so that another answer is never reported as delivered.
-    if (!tried.includes(JSON.stringify(message))) tried.push(JSON.stringify(message))
-    const key = `${prefix}-${tried.indexOf(JSON.stringify(message))}`
-
     notify(`Message job ${target.id} …`, Infinity)
     try {
       const options = { method: 'POST', signal: AbortSignal.timeout(requestTimeout) }
-      return notify(await request('jobs', { ...address, ...message, key }, options))
+      return notify(await request('jobs', { ...address, ...message }, options))
     } catch (error) {
       const { reason, status } = failureOf(error)
       if (status !== 400 && status < 500) throw error

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import type { DistributedJobQueue, JobInfo, JobState } from '@copycat/resources-jobs'
 import {
   glanceAt,
@@ -11,6 +12,7 @@ import {
 import { checkInteger, ConfigurationError, CopycatError } from '@copycat/utils'
 import { parseExactJson } from '@copycat/utils/internal'
 import { configureGroup, scopeOf, setPaused } from './group-changes.ts'
+import { wholeLine } from './printable.ts'
 import type { RequestQuery } from './request-query.ts'
 
 /** Makes a change, and says in sentences what has happened. */
@@ -60,7 +62,7 @@ export async function changeJobs(
   const action = actionOf(changes, parameters)
   const queue = await openQueue(parameters.text('path'))
   const sentences = await changes[action]!(queue, parameters)
-  return sentences.join(' ')
+  return wholeLine(sentences.join(' '))
 }
 
 /** @throws {ConfigurationError} */
@@ -133,9 +135,11 @@ async function send(queue: DistributedJobQueue, parameters: RequestQuery): Promi
   if (before && ((before.restarts ?? 0) !== parameters.number('restarts') || (!canAddress && before.waitsFor?.step !== step)))
     return [`Nothing was sent now, because that wait of job ${id} is over.`]
 
-  const options = { key: parameters.optionalText('key'), step: canAddress || before === undefined ? step : undefined }
+  // All answers to one wait share a key, so the queue takes only one, even if the job goes on between the read and the send.
+  const key = before && hash('sha256', `${before.restarts ?? 0} ${step}`)
+  const options = { key, step: canAddress || before === undefined ? step : undefined }
   const { isNew } = await queue.send(id, parameters.text('name'), value, options)
-  if (!isNew) return [`Job ${id} already has this message, so it was not sent again.`]
+  if (!isNew) return [`Nothing was sent now, because that wait of job ${id} already has an answer.`]
 
   // The message is stored, and must not be reported as failed.
   const job = await peek(queue, id).catch(() => undefined)

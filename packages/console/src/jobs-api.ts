@@ -14,7 +14,7 @@ import {
 import { checkInteger } from '@copycat/utils'
 import { bulkChangeOf } from './job-changes.ts'
 import { type GroupRow, groupRow, type JobDetails, jobDetails, type JobRow, jobRow, scheduleRow } from './job-views.ts'
-import { shortName } from './printable.ts'
+import { namesShownAs, shortName } from './printable.ts'
 import type { Page, RequestQuery } from './request-query.ts'
 import type { QueueSession } from './queue-session.ts'
 
@@ -63,7 +63,14 @@ export class JobsApi {
     }
 
     const after = parameters.optionalNumber('after')
-    const { jobs, next } = await listRows(queue, state, { ...filter, after, limit: pageSize, reverse: true, signal })
+    const read = (search: string | undefined): ReturnType<typeof listRows> =>
+      listRows(queue, state, { ...filter, search, after, limit: pageSize, reverse: true, signal })
+
+    const [typed, ...unescaped] = filter.search === undefined ? [] : namesShownAs(filter.search)
+    let page = await read(typed)
+    for (const search of unescaped) if (page.jobs.length === 0) page = await read(search)
+
+    const { jobs, next } = page
     const skipsAttempts = filter.search !== undefined && !hasSwitchedTo(queue, 'failureCauses')
     return {
       items: jobs.map(jobRow),

@@ -89,6 +89,38 @@ it('shows what a job waits for, and sends it a message', async () => {
   expect(await mails.result(id)).toBe('ada')
 })
 
+it('takes one answer for a wait, even from two people at once and although the next run has the same wait', async () => {
+  const { mails, change } = await open()
+  const read: unknown[] = []
+  await mails.work(async (job) => job.restart(String(read.push(await job.waitForMessage('ask', 'approve')))))
+  const { id } = await mails.add('refund')
+  await vi.waitFor(async () => expect(await mails.counts()).toMatchObject({ awaitingMessage: 1 }))
+  const answer = (restarts: number) => textOf(change(`send&name=approve&step=ask&restarts=${restarts}`, id))
+
+  const [first, second] = (await Promise.all([answer(0), answer(0)])).toSorted()
+
+  expect(first).toContain('already has an answer')
+  expect(second).toContain('Sent the message')
+  await vi.waitFor(async () => expect(await mails.get(id)).toMatchObject({ restarts: 1, state: 'delayed' }))
+  expect(read).toHaveLength(1)
+  expect(await answer(1)).toContain('Sent the message')
+})
+
+it('finds a wait by its name as the page shows it, and escapes that name in a refusal', async () => {
+  const { mails, get, change } = await open()
+  await mails.work((job) => job.waitForMessage(' ask\u202e', 'approve'))
+  const { id } = await mails.add('refund')
+  await vi.waitFor(async () => expect(await mails.counts()).toMatchObject({ awaitingMessage: 1 }))
+
+  const search = encodeURIComponent('␣ask\\u202e')
+  expect(await get(`jobs?path=/mails&state=awaiting&search=${search}`)).toMatchObject({ items: [{ id }] })
+
+  await mails.pause()
+  const send = () => textOf(change(`send&name=approve&step=${encodeURIComponent(' ask\u202e')}`, id))
+  await send()
+  expect(await send()).toContain('ask\\u202e')
+})
+
 it('narrows the waiting workflows to those that wait for one message', async () => {
   const { mails, get } = await open()
   await mails.work((job) => job.waitForMessage('decision', job.data === 'refund' ? 'approve' : 'sign'))

@@ -177,7 +177,7 @@ describe.skipIf(executablePath === undefined)(`workflows in the console${skipped
     await page.getByText('Sending it again is safe.').waitFor()
     await waitsIn('canary')
     await click(page, 'Send')
-    await page.getByText('already has this message').waitFor()
+    await page.getByText('already has an answer').waitFor()
 
     // A second operator answers while the dialog is open.
     await page.getByText("in the step 'canary'").waitFor()

@@ -541,8 +541,8 @@ export class DistributedJobQueue<T = unknown, R = unknown, M = unknown> extends 
   }
 
   /** For the console and the `copycat` command, which have lists of their own. */
-  '~query'<Q extends Query<unknown>>(query: Q, options?: ReadOptions): Promise<ResultOf<Q>> {
-    return this.submit(query, options)
+  '~query'<Q extends Query<unknown>>(query: Q, signal?: AbortSignal): Promise<ResultOf<Q>> {
+    return this.submit(query, signal && { signal })
   }
 
   /** What `retryAll`, `promoteAll` or `clean` does, for the console and the `copycat` command, which count the jobs first. */

@@ -11,7 +11,7 @@ export { visibleName } from './operator/visible-name.ts'
 export { consequencesOf } from './operator/consequences.ts'
 export { glanceAt, listRows } from './operator/job-lookup.ts'
 export type { ListName } from './operator/job-lookup.ts'
-export { messageText, timelineOf } from './operator/timeline.ts'
+export { isSleeping, messageText, timelineOf } from './operator/timeline.ts'
 export type { TimelineEntry } from './operator/timeline.ts'
 export { childCountsOf, childrenText, sentText, waitText } from './operator/workflow-texts.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { UnrecoverableError } from '../src/index.ts'
-import { type TimelineEntry, timelineOf } from '../src/internal.ts'
+import { childCountsOf, type TimelineEntry, timelineOf } from '../src/internal.ts'
 import { day, startWorkflow, waitToGo, type Workflow } from './workflow.ts'
 
 describe('an unread message', () => {
@@ -68,5 +68,26 @@ describe('a failed step that is not stored', () => {
     })
 
     expect(await timelineAfter(12, workflow)).toMatchObject([{ attempts: 10, isPartial: true }])
+  })
+})
+
+describe('what 0.13.0 has stored', () => {
+  it('shows a sleep that is under way, although its step has no kind', async () => {
+    const { job } = await startWorkflow((job) => job.sleep('nap', 7 * day))
+    const now = await job()
+    const old = { ...now, steps: [{ name: 'nap', value: now.steps[0]!.value, outcome: 'completed' as const }] }
+    const waitsFor = { step: 'ask', kind: 'message' as const, names: ['go'], since: now.since }
+
+    expect(timelineOf(old)).toMatchObject([{ kind: 'sleep', outcome: 'sleeping', dueAt: now.dueAt, text: '' }])
+    expect(timelineOf({ ...old, waitsFor })).toMatchObject([{ kind: 'step', outcome: 'completed' }, { outcome: 'waiting' }])
+  })
+
+  it('still counts the failed children of a parent that it has cancelled', async () => {
+    const { job } = await startWorkflow((job) => job.step('add', () => 1))
+    const children = { total: 2, completed: 0, failed: 1, cancelled: 0, duplicate: 0, unfinished: 1 }
+    const parent = { ...(await job()), state: 'cancelled' as const, children }
+
+    expect(childCountsOf(parent)).toMatchObject({ failed: 0, cancelled: 2, unfinished: 0 })
+    expect(childCountsOf({ ...parent, steps: [] })).toMatchObject({ failed: 1, cancelled: 1, unfinished: 0 })
   })
 })

@@ -203,9 +203,13 @@ export class StepReplay {
     if (name === undefined || this.retriedSteps.length > 0) return undefined
 
     const problem = `failed (${messageOf(this.finalErrors.get(name))}), and is not retried because another step has followed it`
-    return this.errorOf(name, `${problem}. To try again, retry from that step, because a plain retry() keeps stored errors`, {
-      cause: thrown,
-    })
+    return this.errorOf(
+      name,
+      `${problem}. To try again, retry from that step or add a new job, because a plain retry() keeps stored errors`,
+      {
+        cause: thrown,
+      },
+    )
   }
 
   /** The job's failure if a replayed error has led the handler to another step than the original error did. */

@@ -57,7 +57,8 @@ function cleanupNotes({ id, cleanups = [] }: AnyJob): string[] {
 }
 
 async function descendantNotes(queue: DistributedJobQueue, job: AnyJob): Promise<string[]> {
-  const { unfinished, failed, isComplete } = await countDescendants(queue, job)
+  const { unfinished, isComplete, ...counts } = await countDescendants(queue, job)
+  const failed = hasSwitchedTo(queue, 'failedChildrenCancel') ? counts.failed : 0
   if (unfinished + failed === 0) return []
 
   const kinds = [

@@ -54,5 +54,5 @@ export function listRows(
 }
 
 export function readerOf(queue: DistributedJobQueue, signal?: AbortSignal): JobReader {
-  return new JobReader(queue['~context'], (query) => queue['~query'](query, signal && { signal }))
+  return new JobReader(queue['~context'], (query) => queue['~query'](query, signal))
 }

@@ -51,6 +51,7 @@ export function timelineOf(job: AnyJob, isLatest: boolean = true): TimelineEntry
   const entries = steps.map((step, at) => entryOf(job, step, state === 'failed' && at > lastKept))
   if (!isLatest) return entries
 
+  if (isSleeping(job)) entries.splice(-1, 1, entryOf(job, { ...steps.at(-1)!, kind: 'sleep', outcome: 'unfinished' }, false))
   if (waitsFor !== undefined) {
     const { step: name, kind, since: startedAt } = waitsFor
     const text = `for ${waitText(job)}`
@@ -70,6 +71,14 @@ export function timelineOf(job: AnyJob, isLatest: boolean = true): TimelineEntry
     })
   }
   return entries
+}
+
+/** Whether the job's latest step is a sleep that is under way. A worker of 0.13.0 stores only the date at which one ends. */
+export function isSleeping({ state, since, waitsFor, steps }: AnyJob): boolean {
+  const step = steps.at(-1)
+  if (state !== 'delayed' || waitsFor !== undefined || step === undefined) return false
+
+  return step.kind === undefined ? step.value instanceof Date && Number(step.value) > since : step.outcome === 'unfinished'
 }
 
 /**

@@ -18,10 +18,13 @@ export function waitText(job: AnyJob): string | undefined {
 }
 
 /** The stored counts stop when a parent is cancelled, which then cancels its unfinished and failed children. */
-export function childCountsOf({ children, state }: AnyJob): AnyJob['children'] {
+export function childCountsOf({ children, state, steps, isHistoryDropped }: AnyJob): AnyJob['children'] {
   if (children === undefined || state !== 'cancelled') return children
 
-  return { ...children, cancelled: children.cancelled + children.unfinished + children.failed, unfinished: 0, failed: 0 }
+  // Before revision 4, a cancel left the failed children alone, and the parent no history.
+  const failed = steps.length > 0 || isHistoryDropped === true ? 0 : children.failed
+  const cancelled = children.cancelled + children.unfinished + children.failed - failed
+  return { ...children, cancelled, unfinished: 0, failed }
 }
 
 /** How far the children of a job have got, such as `3: 2 completed, 1 unfinished`. */
