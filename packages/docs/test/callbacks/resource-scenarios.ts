@@ -9,6 +9,7 @@ import {
   DistributedMultiMap,
   DistributedSet,
   DistributedTopic,
+  NamedJobQueue,
   type Resource,
   type ResourceType,
   Serializer,
@@ -76,6 +77,11 @@ export const resourceScenarios: Record<string, Scenario | readonly Scenario[]> =
     DistributedJobQueue,
     (queue, t) => queue.work(t.callback),
     (queue) => queue.add(1),
+  ),
+  'NamedJobQueue.work(handler)': on(
+    NamedJobQueue<{ mail: { data: number } }>,
+    (queue, t) => queue.work({ mail: t.callback }),
+    (queue) => queue.add(1, { name: 'mail' }),
   ),
   'WorkOptions.onCompleted': on(
     DistributedJobQueue,
