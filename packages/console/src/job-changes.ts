@@ -1,4 +1,4 @@
-import { hash } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import type { DistributedJobQueue, JobInfo, JobState } from '@copycat/resources-jobs'
 import {
   glanceAt,
@@ -136,7 +136,11 @@ async function send(queue: DistributedJobQueue, parameters: RequestQuery): Promi
     return [`Nothing was sent now, because that wait of job ${id} is over.`]
 
   // All answers to one wait share a key, so the queue takes only one, even if the job goes on between the read and the send.
-  const key = before && hash('sha256', `${before.restarts ?? 0} ${step}`)
+  const key =
+    before
+    && createHash('sha256')
+      .update(`${before.restarts ?? 0} ${step}`)
+      .digest('hex')
   const options = { key, step: canAddress || before === undefined ? step : undefined }
   const { isNew } = await queue.send(id, parameters.text('name'), value, options)
   if (!isNew) return [`Nothing was sent now, because that wait of job ${id} already has an answer.`]
