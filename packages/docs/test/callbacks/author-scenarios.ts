@@ -1,7 +1,7 @@
 import { defineResource, event, type EventRequest, type ResourceContext } from '@copycat/all'
 import type { BufferOutput } from '@copycat/buffer'
 import type { ClientCore } from '@copycat/client/internal'
-import { ValueDecoder } from '@copycat/kit'
+import { trackLocks, underLock, ValueDecoder } from '@copycat/kit'
 import { OverloadedError, writeOperation } from '@copycat/protocol'
 import { Serializer } from '@copycat/serializer'
 import { listenerOf } from '@copycat/utils'
@@ -47,6 +47,8 @@ function waiting(observed: (t: Trial) => Partial<EventRequest<{ request: number 
 
 /** The callbacks of those who write resources and state machines. */
 export const authorScenarios: Record<string, Scenario | readonly Scenario[]> = {
+  'trackLocks(fn)': async (t) => t.asOwner(() => trackLocks(t.callback)),
+  'underLock(fn)': async (t) => t.asOwner(() => trackLocks(() => underLock({ path: '/lock', giveUp: ignore }, t.callback))),
   'DefinedResource.on(listener)': async (t) => {
     const Bell = defineResource({ name: 'bell', state: {}, events: { rung: event() }, commands: { ring: (c) => c.emit('rung') } })
     await t.client({}, 1, [Bell])

@@ -13,8 +13,9 @@ export function listedCallbacks(): Map<string, readonly (string | undefined)[]> 
   const listed = new Map<string, readonly (string | undefined)[]>()
   for (const section of page.split(/^### /m).slice(1)) {
     const allowed = allowedUnder[section.slice(0, section.indexOf('\n'))]!
-    for (const [, owner, members] of section.matchAll(/^\| `(\w+)` \| (.*) \|$/gm))
-      for (const [, member] of members!.matchAll(/`(.*?)`/g)) listed.set(`${owner}.${member}`, allowed)
+    for (const [, owner, members] of section.matchAll(/^\| (?:`(\w+)`|Functions .*?) \| (.*) \|$/gm))
+      for (const [, member] of members!.matchAll(/`(.*?)`/g))
+        listed.set(owner === undefined ? member! : `${owner}.${member}`, allowed)
   }
 
   return listed

@@ -41,8 +41,6 @@ const unlisted = [
   /^StorageMember\./,
   // A pure function of a key, which has no use for a context.
   /^CopySource\.rankOf/,
-  // They call their function at once, and only add a lock to the caller's context.
-  /^(trackLocks|underLock)\(/,
   // Messages of a diagnostics channel, by which tracers set the context themselves.
   /^(JobsAddEvent|JobProcessEvent)\./,
   // Tools that replace the cluster in a test, so no requests of an application run beside them.
