@@ -183,7 +183,12 @@ const consequencesOf = (target) => request('consequences', target, { signal: Abo
  */
 async function sendMessage(target, wait) {
   prepareMessage(target.id, wait, await consequencesOf(target))
-  const address = { ...target, step: decodeURIComponent(wait.encodedStep), restarts: String(wait.restarts) }
+  // The names only tell waits apart, and an address has a limited length.
+  const awaits = wait.messages
+    .map(({ encodedName }) => encodedName)
+    .join()
+    .slice(0, 2_000)
+  const address = { ...target, step: decodeURIComponent(wait.encodedStep), restarts: String(wait.restarts), awaits }
 
   for (let message = await askForMessage(''); message !== undefined;) {
     notify(`Message job ${target.id} …`, Infinity)

@@ -136,11 +136,9 @@ async function send(queue: DistributedJobQueue, parameters: RequestQuery): Promi
     return [`Nothing was sent now, because that wait of job ${id} is over.`]
 
   // All answers to one wait share a key, so the queue takes only one, even if the job goes on between the read and the send.
-  const key =
-    before
-    && createHash('sha256')
-      .update(`${before.restarts ?? 0} ${step}`)
-      .digest('hex')
+  // A deploy may change the messages that the wait takes, and then it needs another answer.
+  const wait = JSON.stringify([before?.restarts ?? 0, step, parameters.optionalText('awaits')])
+  const key = before && createHash('sha256').update(wait).digest('hex')
   const options = { key, step: canAddress || before === undefined ? step : undefined }
   const { isNew } = await queue.send(id, parameters.text('name'), value, options)
   if (!isNew) return [`Nothing was sent now, because that wait of job ${id} already has an answer.`]

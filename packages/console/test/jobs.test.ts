@@ -106,6 +106,22 @@ it('takes one answer for a wait, even from two people at once and although the n
   expect(await answer(1)).toContain('Sent the message')
 })
 
+it('takes another answer once a deploy has made the wait expect other messages', async () => {
+  const { mails, change } = await open()
+  const old = await mails.work((job) => job.waitForMessage('ask', 'approve'))
+  const { id } = await mails.add('refund')
+  await vi.waitFor(async () => expect(await mails.counts()).toMatchObject({ awaitingMessage: 1 }))
+  await old.close()
+  await mails.work(async (job) => (await job.waitForMessage('ask', 'sign')).name)
+  const answer = (name: string) => textOf(change(`send&name=${name}&awaits=${name}&step=ask&restarts=0`, id))
+
+  await answer('approve')
+  await vi.waitFor(async () => expect(await mails.get(id)).toMatchObject({ waitsFor: { names: ['sign'] } }))
+
+  expect(await answer('sign')).toContain('Sent the message')
+  expect(await mails.result(id)).toBe('sign')
+})
+
 it('finds a wait by its name as the page shows it, and escapes that name in a refusal', async () => {
   const { mails, get, change } = await open()
   await mails.work((job) => job.waitForMessage(' ask\u202e', 'approve'))
