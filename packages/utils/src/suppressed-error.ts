@@ -1,3 +1,5 @@
+const hidden = { writable: true, configurable: true }
+
 /** Has the name and the fields of the engine's class. */
 class StandIn extends Error implements SuppressedError {
   declare error: unknown
@@ -6,13 +8,11 @@ class StandIn extends Error implements SuppressedError {
   static {
     // A minifier renames the class, but the serializer writes its name.
     Object.defineProperty(this, 'name', { value: 'SuppressedError' })
-    Object.defineProperty(this.prototype, 'name', { value: 'SuppressedError', writable: true, configurable: true })
+    Object.defineProperty(this.prototype, 'name', { ...hidden, value: 'SuppressedError' })
   }
 
   constructor(error: unknown, suppressed: unknown, message?: string) {
     super(message)
-
-    const hidden = { writable: true, configurable: true }
     Object.defineProperties(this, { error: { ...hidden, value: error }, suppressed: { ...hidden, value: suppressed } })
   }
 }

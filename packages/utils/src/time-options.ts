@@ -76,10 +76,8 @@ export function checkIsDate(option: string, millis: number, now: number): void {
   throw new ConfigurationError(option, millis, `must be in milliseconds since 1970, not ${mistake}`)
 }
 
-const day = 24 * 60 * 60 * 1_000
-
 /** How far from now a number can be taken for a date. */
-const maxDateDistance = 366 * day
+const maxDateDistance = 366 * 86_400_000
 
 /**
  * Refuses a duration that is about as long as the time since 1970, because it would never end.
@@ -87,7 +85,7 @@ const maxDateDistance = 366 * day
  */
 export function checkIsNoDate(option: string, millis: number, now: number): void {
   // Programs say "never" with a number of years.
-  if (millis % (365 * day) === 0 || millis % (365.25 * day) === 0) return
+  if (millis % (365 * millisPerDay) === 0 || millis % (365.25 * millisPerDay) === 0) return
 
   if (now >= secondsRange.max && Math.abs(millis - now) < maxDateDistance)
     throw new ConfigurationError(option, millis, 'must be a duration in milliseconds, not a date')
