@@ -1,7 +1,7 @@
+import { linuxProcesses } from '#linux-processes'
 import { withoutAsyncContext } from './async-context.ts'
 import { checksumTable } from './checksum.ts'
 import type { Channel, Context, LocalProcesses, Random, Timer } from './context.ts'
-import { linuxProcesses } from './linux-processes.ts'
 import { type Logger, loggerOf, type LoggerTarget, warningLogger } from './logger.ts'
 import { checkOptions, type OptionRules } from './option-checks.ts'
 import { type RealTimers, realTimers } from './real-timers.ts'
