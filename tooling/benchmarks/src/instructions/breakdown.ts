@@ -1,0 +1,55 @@
+import type { FunctionCost } from './callgrind-file.ts'
+
+/** Where the instructions of a run went. A function is charged with the built-in and native code that it calls. */
+export interface Breakdown {
+  readonly total: number
+  /** Copycat and the workload, with Node.js and its garbage collector. */
+  readonly product: number
+  /** The simulated network, disk and clock. */
+  readonly simulation: number
+  /** A process that runs for long hardly compiles, so this is only what the warm-up has left. */
+  readonly compiler: number
+  /** The cost of each function of the product. What it spends in a function of C++ has an entry of its own. */
+  readonly functions: ReadonlyMap<string, number>
+}
+
+const simulatedCode = /packages\/(testing|transport-local)\/|memory-file-system/
+const compilerCode = /Runtime_(Optimize|Compile|StartMaglev|StartTurbofan|BytecodeBudget|NotifyDeoptimized)/
+/** It runs JavaScript, which is counted under its own name. */
+const microtaskLoop = /RunMicrotasks/
+const exit = /ReallyExit/
+
+const isAddress = (name: string): boolean => name.startsWith('0x')
+
+/** @param functionAt names the JavaScript function at an address. */
+export function breakDown(
+  costs: ReadonlyMap<string, FunctionCost>,
+  functionAt: (address: number) => string | undefined,
+): Breakdown {
+  const functions = new Map<string, number>()
+  let total = 0
+  let simulation = 0
+  let compiler = 0
+
+  function charge(name: string, count: number): void {
+    if (simulatedCode.test(name)) simulation += count
+    else functions.set(name, (functions.get(name) ?? 0) + count)
+  }
+
+  for (const [address, { own, calls }] of costs) {
+    total += own
+    const name = isAddress(address) ? functionAt(Number(address)) : undefined
+    if (name === undefined) continue
+
+    charge(name, own)
+    for (const [callee, count] of calls) {
+      if (isAddress(callee) || microtaskLoop.test(callee)) continue
+
+      if (exit.test(callee)) total -= count
+      else if (compilerCode.test(callee)) compiler += count
+      else charge(`${name} > ${/\w+(?=[(<][^)]*,|$)/.exec(callee.replace('(anonymous namespace)', ''))?.[0] ?? callee}`, count)
+    }
+  }
+
+  return { total, product: total - simulation - compiler, simulation, compiler, functions }
+}
