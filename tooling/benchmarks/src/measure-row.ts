@@ -3,7 +3,7 @@ import { type WindowMetrics, type MetricEvent, summarize } from './measurement.t
 import type { BenchOptions } from './options.ts'
 import type { Row } from './rows.ts'
 import type { System } from './systems/system.ts'
-import { warmUp } from './warm-up.ts'
+import { maxWarmUpFigures, warmUp } from './warm-up.ts'
 
 /** The load of one row, with open sessions. */
 export interface RowLoad {
@@ -26,7 +26,7 @@ export async function openRow(system: System, row: Row, client: LoadClient, { ke
     return { ...result, cpu: isEmbedded ? 0 : result.cpu, serverCpu: (await system.cpu()) - cpuBefore }
   }
 
-  await warmUp(async () => (await run(1_000)).operations, isQuick)
+  await warmUp(async () => (await run(1_000)).operations, isQuick ? 1 : maxWarmUpFigures)
   return { run, close: () => source.close() }
 }
 

@@ -7,18 +7,18 @@ const span = 4
 const tolerance = 0.05
 
 /** On a noisy machine, the rate may never be steady. */
-const maxFigures = 30
+export const maxWarmUpFigures = 30
 
 /**
  * Runs a workload until its rate is steady. A rate can rise for many seconds while the code is being compiled, and it can fall
  * once a store starts to take snapshots and to collect garbage.
  * @param take runs the workload for about a second, and returns its rate.
- * @param isQuick whether to run it only once.
+ * @param maxFigures how often to run it at most.
  */
-export async function warmUp(take: () => Promise<number>, isQuick: boolean): Promise<void> {
+export async function warmUp(take: () => Promise<number>, maxFigures: number): Promise<void> {
   const rates: number[] = []
   do rates.push(await take())
-  while (!isQuick && rates.length < maxFigures && !isSteady(rates))
+  while (rates.length < maxFigures && !isSteady(rates))
 }
 
 function isSteady(rates: readonly number[]): boolean {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { warmUp } from '../src/warm-up.ts'
+import { maxWarmUpFigures, warmUp } from '../src/warm-up.ts'
 
 it.each([
   { name: 'is steady from the start', rate: () => 100, isQuick: false, seconds: 8 },
@@ -9,7 +9,7 @@ it.each([
   { name: 'need not be steady', rate: (second: number) => second, isQuick: true, seconds: 1 },
 ])('a workload whose rate $name is warmed up for $seconds s', async ({ rate, isQuick, seconds }) => {
   let second = 0
-  await warmUp(async () => rate(++second), isQuick)
+  await warmUp(async () => rate(++second), isQuick ? 1 : maxWarmUpFigures)
 
   expect(second).toBe(seconds)
 })

@@ -1,16 +1,9 @@
+import { execFile } from 'node:child_process'
+import path from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import type { LoadClient } from '../load/load-client.ts'
-import type { StoreAddress, ValueSize } from '../load/messages.ts'
-import {
-  addAndWork,
-  addOnly,
-  type JobWorkload,
-  openBullmq,
-  openBullmqOnCopycat,
-  openCopycatJobs,
-  workOffBacklog,
-  workOneByOne,
-} from './job-queues.ts'
+import type { JobLibrary, JobWorkloadName, StoreAddress, ValueSize, WorkflowLoad } from '../load/messages.ts'
 import { type OpenProbe, type Probe, withFasterPipelining } from './probe.ts'
 import type { Connection, Operation } from '../rows.ts'
 import { memoryOf } from '../systems/programs.ts'
@@ -18,9 +11,13 @@ import type { System } from '../systems/system.ts'
 
 /** A system that runs, and the process that puts load on it. */
 export interface Contender {
+  /** The heading of its column. */
+  readonly name: string
   readonly system: System
   readonly kind: StoreAddress['kind']
   readonly client: LoadClient
+  /** The root of the checkout from which its client comes. */
+  readonly checkout: string
 }
 
 /** A line of the table. */
@@ -48,6 +45,8 @@ const figures = 5
 /** Without Sentinel, which is not measured, no replica takes the place of a Redis. */
 const withoutFailover = ['redis', 'redis-replicas'] as const
 
+const withoutJobs = ['etcd', 'zookeeper', 'redis-replicas'] as const
+
 /** The lines for small values, in the order in which they are measured. */
 export const lines: readonly Line[] = [
   rate('writes per second, one at a time', 'write', 1),
@@ -62,14 +61,15 @@ export const lines: readonly Line[] = [
   rate('possibly stale reads per second, 64 in flight', 'serializable', 64, { connection: 'follower' }),
   rate('lock acquisitions per second, one client', 'lock', 1),
   rate('lock acquisitions per second, 16 competing clients', 'lock', 16),
-  jobs('jobs added per second, 64 in flight', addOnly),
-  jobs('queued jobs processed per second, one at a time', workOneByOne, { count: 1_000 }),
-  jobs('queued jobs processed per second, 100 at a time', workOffBacklog),
-  jobs('jobs added and processed per second, 64 at a time', addAndWork),
-  jobs('queued BullMQ jobs processed per second', workOffBacklog, { openOnCopycat: openBullmqOnCopycat }),
-  jobs('BullMQ jobs added and processed per second', addAndWork, { openOnCopycat: openBullmqOnCopycat }),
+  jobs('jobs added per second, 64 in flight', 'addOnly'),
+  jobs('queued jobs processed per second, one at a time', 'workOneByOne', { count: 1_000 }),
+  jobs('queued jobs processed per second, 100 at a time', 'workOffBacklog'),
+  jobs('jobs added and processed per second, 64 at a time', 'addAndWork'),
+  jobs('queued BullMQ jobs processed per second', 'workOffBacklog', { library: 'bullmq' }),
+  jobs('BullMQ jobs added and processed per second', 'addAndWork', { library: 'bullmq' }),
   { title: 'server CPU time per write (µs)', best: 'lowest', figures: 3, needsWarmUp: true, open: processorTime },
   { title: 'memory used by the leader (MiB)', best: 'lowest', figures: 1, open: memory },
+  { title: 'CPU time to import Copycat or BullMQ (ms)', best: 'lowest', figures, without: withoutJobs, open: importTime },
   {
     title: 'downtime after the leader is killed (ms)',
     best: 'lowest',
@@ -91,7 +91,16 @@ export const largeValueLines: readonly Line[] = [
   rate('writes of 10 kB per second, 64 in flight', 'write', 64, { size: 'large' }),
   { ...rate('up-to-date reads of 10 kB per second, 64 in flight', 'read', 64), without: ['zookeeper'] },
   rate('possibly stale reads of 10 kB per second, 64 in flight', 'serializable', 64, { connection: 'follower' }),
-  jobs('jobs of 10 kB added and processed per second, 64 at a time', addAndWork, { count: 4_000, size: 'large' }),
+  jobs('jobs of 10 kB added and processed per second, 64 at a time', 'addAndWork', { count: 4_000, size: 'large' }),
+]
+
+/** BullMQ has neither steps nor messages, and only its flows are made for many children. */
+export const workflowLines: readonly Line[] = [
+  // This line comes first, because it gets the code compiled much sooner than the next one would.
+  workflows('workflows of three steps per second, 64 at a time', { of: 'steps', inFlight: 64, duration }, ['redis']),
+  workflows('workflows of three steps per second, one at a time', { of: 'steps', inFlight: 1, duration }, ['redis']),
+  workflows("time from a message to its workflow's result (µs)", { of: 'messages', count: 50 }, ['redis']),
+  workflows('children per second, in workflows with 1,000', { of: 'children', children: 1_000, duration }, ['dbos', 'restate']),
 ]
 
 /** A line that is measured while each sync takes `syncMillis` longer. */
@@ -102,8 +111,8 @@ export interface SlowDiskLine extends Line {
 export const slowDiskLines: readonly SlowDiskLine[] = [
   onSlowDisk(10, rate('writes per second, one at a time', 'write', 1)),
   onSlowDisk(50, rate('writes per second, one at a time', 'write', 1)),
-  onSlowDisk(10, jobs('queued jobs processed per second, one at a time', workOneByOne, { count: 100 })),
-  onSlowDisk(10, jobs('jobs added and processed per second, 64 at a time', addAndWork, { count: 2_000 })),
+  onSlowDisk(10, jobs('queued jobs processed per second, one at a time', 'workOneByOne', { count: 100 })),
+  onSlowDisk(10, jobs('jobs added and processed per second, 64 at a time', 'addAndWork', { count: 2_000 })),
 ]
 
 function onSlowDisk(syncMillis: number, line: Line): SlowDiskLine {
@@ -146,26 +155,52 @@ function embedded(title: string, inFlight: number, role: Connection): Line {
 }
 
 interface JobOptions {
-  readonly openOnCopycat?: typeof openCopycatJobs
+  /** The library that runs on Copycat. On Redis, it is always BullMQ. */
+  readonly library?: JobLibrary
   /** Jobs for one figure. */
   readonly count?: number
   readonly size?: ValueSize
 }
 
-function jobs(title: string, workload: JobWorkload, options: JobOptions = {}): Line {
-  const { openOnCopycat = openCopycatJobs, count = 10_000, size = 'small' } = options
+function jobs(title: string, workload: JobWorkloadName, options: JobOptions = {}): Line {
+  const { library = 'copycat', count = 10_000, size = 'small' } = options
 
-  const open: Line['open'] = async ({ system, kind }, isQuick) => {
+  const open: Line['open'] = async ({ system, kind, client }, isQuick) => {
     const address = await system.address('leader')
     const connect: OpenProbe = async (enableAutoPipelining) => {
-      const queue =
-        kind === 'copycat' ? await openOnCopycat([address], size) : openBullmq({ ...address, enableAutoPipelining }, size)
-      return { take: () => workload(queue, isQuick ? count / 20 : count), close: async () => queue[Symbol.asyncDispose]() }
+      await client.openJobs({ ...address, enableAutoPipelining }, library, size)
+      return { take: () => client.runJobs(workload, isQuick ? count / 20 : count), close: () => client.close() }
     }
 
     return kind === 'copycat' ? connect(false) : withFasterPipelining(connect)
   }
-  return { title, best: 'highest', figures, needsWarmUp: true, without: ['etcd', 'zookeeper', 'redis-replicas'], open }
+  return { title, best: 'highest', figures, needsWarmUp: true, without: withoutJobs, open }
+}
+
+function workflows(title: string, load: WorkflowLoad, without: readonly Contender['kind'][]): Line {
+  const open: Line['open'] = async ({ system, kind, client }) => {
+    const address = await system.address('leader')
+    const connect: OpenProbe = async (enableAutoPipelining) => {
+      await client.openWorkflows({ ...address, enableAutoPipelining })
+      return { take: () => client.runWorkflows(load), close: () => client.close() }
+    }
+
+    return kind === 'redis' ? withFasterPipelining(connect) : connect(false)
+  }
+  return { title, best: load.of === 'messages' ? 'lowest' : 'highest', figures, needsWarmUp: true, without, open }
+}
+
+/** Each figure comes from a new process, and leaves out the start of Node.js. */
+async function importTime({ kind, checkout }: Contender): Promise<Probe> {
+  const program = `
+    const before = process.cpuUsage()
+    await import('${kind === 'copycat' ? '@copycat/all' : 'bullmq'}')
+    const { user, system } = process.cpuUsage(before)
+    process.stdout.write(String((user + system) / 1_000))`
+
+  const cwd = path.join(checkout, 'tooling/benchmarks')
+  const run = promisify(execFile)
+  return { take: async () => Number((await run(process.execPath, ['--input-type=module', '--eval', program], { cwd })).stdout) }
 }
 
 /** This figure does not depend on how much a client can send, which limits etcd. Pipelining saves Redis system calls. */

@@ -1,46 +1,76 @@
-// Measures Copycat beside etcd, ZooKeeper and Redis, as far as they are installed, and prints the tables of the manual.
-import { existsSync, readFileSync } from 'node:fs'
+// Measures Copycat beside its peers, as far as they are installed, and prints the tables of the manual.
+import { readFileSync } from 'node:fs'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { cpus, tmpdir, totalmem, type } from 'node:os'
 import path from 'node:path'
-import { parseArgs } from 'node:util'
 import { measureDisk } from '../calibration/disk.ts'
 import { measureLatency } from '../latency/measure-latency.ts'
 import { latencyPlot, latencyTable } from '../latency/report.ts'
 import { SlowSyncs } from '../latency/slow-syncs.ts'
 import { LoadClient } from '../load/load-client.ts'
 import type { ValueSize } from '../load/messages.ts'
+import { loadingFrom } from '../load/other-checkout.ts'
 import { CopycatSystem } from '../systems/copycat-system.ts'
-import { largeQuota, startEtcd } from '../systems/etcd-system.ts'
-import { findProgram } from '../systems/programs.ts'
-import { redisSetups, startRedis, syncedRedis } from '../systems/redis-system.ts'
-import type { System } from '../systems/system.ts'
-import { startZooKeeper, zooKeeperJar } from '../systems/zookeeper-system.ts'
+import { type PeerName, peers, startPeer } from '../systems/peers.ts'
 import { whole } from '../table.ts'
 import { warmUp } from '../warm-up.ts'
-import { type Contender, keys, largeValueLines, type Line, lines, type SlowDiskLine, slowDiskLines } from './lines.ts'
+import {
+  type Contender,
+  keys,
+  largeValueLines,
+  type Line,
+  lines,
+  type SlowDiskLine,
+  slowDiskLines,
+  workflowLines,
+} from './lines.ts'
+import { type Options, parseOptions, root, usage } from './options.ts'
 import type { Probe } from './probe.ts'
 import { settings } from './settings.ts'
-import { type Result, tableOf } from './table.ts'
+import { ratioTableOf, type Result, tableOf } from './table.ts'
 
-const usage = `pnpm compare [options]
-  --lines TEXT   only the lines of the table whose title contains TEXT (or several texts, separated by commas);
-                 'latency' selects the table of latencies, 'syncs' the one for slow disks, and '10 kB' the one for large values
-  --plot FILE    also write a plot of the latencies as SVG; FILE is relative to the repository's root
-  --quick        one figure of each instead of the median of several, a short warm-up, and few jobs`
+/** Lines that are measured on the same servers. */
+interface Table<Kind extends Line = Line> {
+  readonly lines: readonly Kind[]
+  readonly peers: readonly PeerName[]
+  /** The size of the values with which the stores are filled. Without it, they stay empty. */
+  readonly size?: ValueSize
+  readonly beforeLine?: (line: Kind) => void
+}
 
-/** Starts the systems that are installed, one after the other. With slow syncs, only those that the delay affects. */
-async function* startSystems(directory: string, { hasSlowSyncs = false, hasLargeValues = false } = {}): AsyncGenerator<System> {
-  const missing = (name: string): void => console.error(`not measured, because it is not installed: apt-get install ${name}`)
-  yield CopycatSystem.start(path.join(directory, 'copycat'))
+const stores: readonly PeerName[] = ['etcd', 'zookeeper', 'redis-replicas', 'redis-fsync', 'redis-default']
 
-  const [etcd, java, redis] = ['etcd', 'java', 'redis-server'].map(findProgram)
-  if (etcd === undefined) missing('etcd-server')
-  else if (!hasSlowSyncs) yield startEtcd(etcd, directory, hasLargeValues ? [largeQuota] : [])
-  if (java === undefined || !existsSync(zooKeeperJar)) missing('zookeeper')
-  else yield startZooKeeper(java, directory)
-  if (redis === undefined) missing('redis-server')
-  else for (const setup of hasSlowSyncs ? [syncedRedis] : redisSetups) yield startRedis(redis, directory, setup)
+/** The tables for the machine's own disk. */
+const tables: readonly Table[] = [
+  { lines, peers: stores, size: 'small' },
+  { lines: largeValueLines, peers: stores, size: 'large' },
+  { lines: workflowLines, peers: ['dbos', 'restate', 'redis-fsync'] },
+]
+
+/** Starts Copycat, the other checkout if there is one, and the peers that are installed, one after the other. */
+async function* startContenders(
+  directory: string,
+  { peers: names, size }: Pick<Table, 'peers' | 'size'>,
+  against: string | undefined,
+): AsyncGenerator<Contender> {
+  yield startCopycat(path.join(directory, 'copycat'))
+  if (against !== undefined) yield startCopycat(path.join(directory, 'other'), against)
+
+  for (const name of names) {
+    const system = await startPeer(name, directory, size)
+    if (system !== undefined)
+      yield { name: system.name, system, kind: peers[name].kind, client: new LoadClient(), checkout: root }
+  }
+}
+
+async function startCopycat(directory: string, other?: string): Promise<Contender> {
+  const checkout = other ?? root
+  const nodeOptions = other === undefined ? [] : loadingFrom(other)
+  const release = `Copycat ${versionIn(path.join(checkout, 'packages/core'))}`
+  const name = other === undefined ? release : `${release} of ${path.basename(other)}`
+
+  const system = await CopycatSystem.start(directory, nodeOptions)
+  return { name, system, kind: 'copycat', client: new LoadClient(nodeOptions), checkout }
 }
 
 /** Fills the store, and lets Java and Node.js compile their code. */
@@ -55,20 +85,24 @@ async function prepare({ system, client }: Contender, size: ValueSize, duration:
 }
 
 /** The contenders take turns, so that a change in the speed of the machine hits them all. */
-async function measure(line: Line, contenders: readonly Contender[], isQuick: boolean): Promise<Result> {
+async function measure(line: Line, contenders: readonly Contender[], options: Options): Promise<Result> {
   const probes: (Probe | undefined)[] = []
   for (const contender of contenders) {
     const isLeftOut = line.without?.includes(contender.kind)
-    probes.push(isLeftOut ? undefined : await line.open(contender, isQuick))
+    probes.push(isLeftOut ? undefined : await line.open(contender, options.isQuick))
   }
 
   if (line.needsWarmUp === true) {
-    for (const probe of probes) if (probe !== undefined) await warmUp(() => probe.take(), isQuick)
+    for (const probe of probes) if (probe !== undefined) await warmUp(() => probe.take(), options.warmUpFigures)
   }
 
   const figures = contenders.map((): number[] => [])
-  for (let turn = 0; turn < (isQuick ? 1 : line.figures); turn++) {
-    for (const [at, probe] of probes.entries()) if (probe !== undefined) figures[at]!.push(await probe.take())
+  const order = [...probes.entries()]
+  for (let turn = 0; turn < (options.figures ?? line.figures); turn++) {
+    for (const [at, probe] of order) if (probe !== undefined) figures[at]!.push(await probe.take())
+
+    // A contender may suffer from the work that the one before it has left, such as a snapshot.
+    order.reverse()
   }
 
   for (const [at, probe] of probes.entries()) {
@@ -76,7 +110,7 @@ async function measure(line: Line, contenders: readonly Contender[], isQuick: bo
 
     await probe.close?.()
     const setting = probe.isPipelined === undefined ? '' : `, enableAutoPipelining ${probe.isPipelined ? 'on' : 'off'}`
-    console.error(`${line.title}; ${contenders[at]!.system.name}${setting}: ${figures[at]!.map(whole).join(' ')}`)
+    console.error(`${line.title}; ${contenders[at]!.name}${setting}: ${figures[at]!.map(whole).join(' ')}`)
   }
 
   return { ...line, figures }
@@ -89,7 +123,7 @@ function versionIn(folder: string): string {
 }
 
 async function describeRun(directory: string): Promise<string> {
-  const clients = ['etcd3', 'node-zookeeper-client', 'ioredis', 'bullmq'].map(
+  const clients = ['etcd3', 'node-zookeeper-client', 'ioredis', 'bullmq', '@dbos-inc/dbos-sdk', '@restatedev/restate-sdk'].map(
     (name) => `${name} ${versionIn(`node_modules/${name}`)}`,
   )
   return [
@@ -100,91 +134,68 @@ async function describeRun(directory: string): Promise<string> {
   ].join('\n')
 }
 
-/** What the command line asks for. */
-interface Options {
-  readonly chosen: readonly Line[]
-  readonly chosenOnSlowDisk: readonly SlowDiskLine[]
-  readonly chosenWithLargeValues: readonly Line[]
-  readonly hasLatency: boolean
-  readonly plot: string | undefined
-  readonly isQuick: boolean
-}
-
-async function reportLatency(directory: string, { plot, isQuick }: Options): Promise<void> {
-  const latencies = await measureLatency(directory, isQuick)
+async function reportLatency(directory: string, options: Options): Promise<void> {
+  const latencies = await measureLatency(directory, options)
   if (latencies.length === 0) return
 
   console.log(`\n${latencyTable(latencies)}`)
-  if (plot !== undefined) await writeFile(path.resolve(import.meta.dirname, '../../../..', plot), latencyPlot(latencies))
+  if (options.plot !== undefined) await writeFile(options.plot, latencyPlot(latencies))
 }
 
-interface TableOptions<Chosen extends Line> {
-  readonly isQuick: boolean
-  /** The size of the values with which the stores are filled. */
-  readonly size?: ValueSize
-  readonly beforeLine?: (line: Chosen) => void
-}
+/** Starts the systems that the chosen lines need, prints those lines, and stops the systems again. */
+async function reportTable<Kind extends Line>(parent: string, table: Table<Kind>, options: Options): Promise<void> {
+  const chosen = table.lines.filter(({ title }) => options.isChosen(title))
+  if (chosen.length === 0) return
 
-/** Starts the systems, prints a table of the lines, and stops the systems again. */
-async function reportLines<Chosen extends Line>(
-  starting: AsyncIterable<System>,
-  chosen: readonly Chosen[],
-  { isQuick, size = 'small', beforeLine }: TableOptions<Chosen>,
-): Promise<void> {
-  const systems: System[] = []
+  const isNeeded = (name: PeerName): boolean =>
+    options.peers.includes(name) && chosen.some(({ without = [] }) => !without.includes(peers[name].kind))
+  const directory = await mkdtemp(path.join(parent, 'table-'))
+  const starting = startContenders(directory, { ...table, peers: table.peers.filter(isNeeded) }, options.against)
   const contenders: Contender[] = []
 
   try {
-    for await (const system of starting) {
-      systems.push(system)
-      const { kind } = await system.address('leader')
-      contenders.push({ system, kind, client: new LoadClient() })
+    for await (const contender of starting) contenders.push(contender)
+    if (table.size !== undefined) {
+      for (const contender of contenders) await prepare(contender, table.size, options.isQuick ? 500 : 6_000)
     }
-    for (const contender of contenders) await prepare(contender, size, isQuick ? 500 : 6_000)
 
     const results: Result[] = []
     for (const line of chosen) {
-      beforeLine?.(line)
-      results.push(await measure(line, contenders, isQuick))
+      table.beforeLine?.(line)
+      results.push(await measure(line, contenders, options))
     }
 
-    const names = contenders.map(({ system, kind }) =>
-      kind === 'copycat' ? `Copycat ${versionIn('node_modules/@copycat/core')}` : system.name,
-    )
+    const names = contenders.map(({ name }) => name)
     console.log(`\n${tableOf(names, results)}`)
+    if (names.length > 1) console.log(`\n${ratioTableOf(names, results)}`)
   } finally {
-    await Promise.all([...contenders.map(({ client }) => client.stop()), ...systems.map((system) => system.stop())])
+    await Promise.all(contenders.flatMap(({ client, system }) => [client.stop(), system.stop()]))
   }
 }
 
-async function reportSlowDisk(parent: string, { chosenOnSlowDisk, isQuick }: Options): Promise<void> {
-  const directory = await mkdtemp(path.join(parent, 'slow-disk-'))
+/** It has only the peers that the delay affects, and that sync. */
+async function reportSlowDisk(directory: string, options: Options): Promise<void> {
   const syncs = SlowSyncs.compile(directory)
   if (syncs === undefined) return
 
-  const systems = startSystems(directory, { hasSlowSyncs: true })
-  const beforeLine = ({ syncMillis }: SlowDiskLine): void => syncs.setDelay(syncMillis)
-  await syncs.applyTo(() => reportLines(systems, chosenOnSlowDisk, { isQuick, beforeLine }))
-}
-
-async function reportLargeValues(parent: string, { chosenWithLargeValues, isQuick }: Options): Promise<void> {
-  const directory = await mkdtemp(path.join(parent, 'large-values-'))
-  const systems = startSystems(directory, { hasLargeValues: true })
-
-  await reportLines(systems, chosenWithLargeValues, { isQuick, size: 'large' })
+  const table: Table<SlowDiskLine> = {
+    lines: slowDiskLines,
+    peers: ['zookeeper', 'redis-fsync'],
+    size: 'small',
+    beforeLine: ({ syncMillis }) => syncs.setDelay(syncMillis),
+  }
+  await syncs.applyTo(() => reportTable(directory, table, options))
 }
 
 async function main(options: Options): Promise<void> {
-  const { chosen, chosenOnSlowDisk, chosenWithLargeValues, hasLatency, isQuick } = options
   const directory = await mkdtemp(path.join(tmpdir(), 'copycat-compare-'))
 
   try {
     const description = await describeRun(directory)
 
-    if (hasLatency) await reportLatency(directory, options)
-    if (chosenOnSlowDisk.length > 0) await reportSlowDisk(directory, options)
-    if (chosen.length > 0) await reportLines(startSystems(directory), chosen, { isQuick })
-    if (chosenWithLargeValues.length > 0) await reportLargeValues(directory, options)
+    if (options.isChosen('latency')) await reportLatency(directory, options)
+    if (slowDiskLines.some(({ title }) => options.isChosen(title))) await reportSlowDisk(directory, options)
+    for (const table of tables) await reportTable(directory, table, options)
 
     console.log(`\n${description}\n\n${settings}`)
   } finally {
@@ -194,18 +205,7 @@ async function main(options: Options): Promise<void> {
 
 let parsed: Options | undefined
 try {
-  const { values } = parseArgs({
-    args: process.argv.slice(2).filter((arg) => arg !== '--'),
-    options: { lines: { type: 'string', default: '' }, plot: { type: 'string' }, quick: { type: 'boolean', default: false } },
-  })
-  const isChosen = (title: string): boolean => values.lines.split(',').some((part) => title.includes(part))
-  const chosen = lines.filter(({ title }) => isChosen(title))
-  const chosenOnSlowDisk = slowDiskLines.filter(({ title }) => isChosen(title))
-  const chosenWithLargeValues = largeValueLines.filter(({ title }) => isChosen(title))
-  const hasLatency = isChosen('latency')
-  if (chosen.length + chosenOnSlowDisk.length + chosenWithLargeValues.length === 0 && !hasLatency)
-    throw new Error(`no line of the table contains '${values.lines}'`)
-  parsed = { chosen, chosenOnSlowDisk, chosenWithLargeValues, hasLatency, plot: values.plot, isQuick: values.quick }
+  parsed = parseOptions(process.argv.slice(2))
 } catch (error) {
   console.error(`${(error as Error).message}\n\n${usage}`)
   process.exitCode = 2

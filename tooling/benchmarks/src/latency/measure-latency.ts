@@ -1,14 +1,12 @@
-import { existsSync } from 'node:fs'
 import { mkdtemp } from 'node:fs/promises'
 import path from 'node:path'
 import { freePorts } from '@copycat-tooling/chaos'
 import { LoadClient } from '../load/load-client.ts'
 import type { Traffic, TrafficResult } from '../load/messages.ts'
+import { loadingFrom } from '../load/other-checkout.ts'
 import { ascending, middle } from '../median.ts'
-import { findProgram } from '../systems/programs.ts'
-import { startRedis, syncedRedis } from '../systems/redis-system.ts'
+import { type PeerName, startPeer } from '../systems/peers.ts'
 import type { System } from '../systems/system.ts'
-import { startZooKeeper, zooKeeperJar } from '../systems/zookeeper-system.ts'
 import { type Percentiles, scenarios, type SystemLatency } from './report.ts'
 import { SlowSyncs } from './slow-syncs.ts'
 
@@ -20,32 +18,46 @@ interface Run {
   readonly duration: number
 }
 
+interface LatencyOptions {
+  readonly peers: readonly PeerName[]
+  /** Another checkout, whose Copycat is measured too. */
+  readonly against: string | undefined
+  readonly isQuick: boolean
+}
+
 /** Measures what three instances of a web application see, on each installed system whose syncs can be slowed down. */
-export async function measureLatency(parent: string, isQuick: boolean): Promise<SystemLatency[]> {
+export async function measureLatency(parent: string, { peers, against, isQuick }: LatencyOptions): Promise<SystemLatency[]> {
   const directory = await mkdtemp(path.join(parent, 'latency-'))
   const syncs = SlowSyncs.compile(directory)
   if (syncs === undefined) return []
 
-  console.error("etcd's latency is not measured, because its syncs cannot be slowed down")
+  if (peers.includes('etcd')) console.error("etcd's latency is not measured, because its syncs cannot be slowed down")
   const run = { syncs, directory, duration: isQuick ? 1_000 : 8_000 }
-  const java = findProgram('java')
-  const redis = findProgram('redis-server')
 
   return run.syncs.applyTo(async () => {
-    const results = [await measureCopycat('main', run), await measureCopycat('worker', run)]
-    if (java !== undefined && existsSync(zooKeeperJar))
-      results.push(await measureServers(await startZooKeeper(java, directory), run))
-    if (redis !== undefined) results.push(await measureServers(await startRedis(redis, directory, syncedRedis), run))
+    const results: SystemLatency[] = []
+    for (const thread of ['main', 'worker'] as const) {
+      results.push(await measureCopycat(thread, run))
+      if (against !== undefined) results.push(await measureCopycat(thread, run, against))
+    }
+
+    for (const name of ['zookeeper', 'redis-fsync'] as const) {
+      const system = peers.includes(name) ? await startPeer(name, directory) : undefined
+      if (system !== undefined) results.push(await measureServers(system, run))
+    }
     return results
   })
 }
 
-async function measureCopycat(thread: 'main' | 'worker', run: Run): Promise<SystemLatency> {
+async function measureCopycat(thread: 'main' | 'worker', run: Run, checkout?: string): Promise<SystemLatency> {
   const members = (await freePorts(3)).map((port, at) => ({ id: at + 1, host: '127.0.0.1', port }))
-  const name = thread === 'main' ? 'Copycat' : 'Copycat in a worker thread'
+  const directory = await mkdtemp(path.join(run.directory, 'copycat-'))
+  const build = checkout === undefined ? 'Copycat' : `Copycat of ${path.basename(checkout)}`
+  const name = thread === 'main' ? build : `${build} in a worker thread`
+  const nodeOptions = checkout === undefined ? [] : loadingFrom(checkout)
 
-  return measure({ name, mayBeStale: false }, run, (instance, at) =>
-    instance.embed({ members, memberId: at + 1, directory: path.join(run.directory, `${thread}-${at}`), thread }),
+  return measure({ name, mayBeStale: false, nodeOptions }, run, (instance, at) =>
+    instance.embed({ members, memberId: at + 1, directory: path.join(directory, String(at)), thread }),
   )
 }
 
@@ -61,11 +73,11 @@ async function measureServers(system: System, run: Run): Promise<SystemLatency> 
 }
 
 async function measure(
-  { name, mayBeStale }: { readonly name: string; readonly mayBeStale: boolean },
+  { name, mayBeStale, nodeOptions }: { readonly name: string; readonly mayBeStale: boolean; readonly nodeOptions?: string[] },
   { syncs, duration }: Run,
   open: (instance: LoadClient, at: number) => Promise<void>,
 ): Promise<SystemLatency> {
-  const instances = Array.from({ length: 3 }, () => new LoadClient())
+  const instances = Array.from({ length: 3 }, () => new LoadClient(nodeOptions))
   const offer = (traffic: Pick<Traffic, 'rate' | 'isBusy'>): Promise<TrafficResult[]> =>
     Promise.all(instances.map((instance, seed) => instance.runTraffic({ ...traffic, duration, seed, mayBeStale })))
 

@@ -1,6 +1,8 @@
 import { type Program, startProgram } from '@copycat-tooling/chaos'
 import type {
   EmbeddedOptions,
+  JobLibrary,
+  JobWorkloadName,
   LoadReply,
   LoadRequest,
   LoadWindow,
@@ -12,6 +14,7 @@ import type {
   ValueSize,
   WindowResult,
   Work,
+  WorkflowLoad,
 } from './messages.ts'
 
 /** Controls the load process. Make one call at a time. */
@@ -55,6 +58,23 @@ export class LoadClient {
   /** @returns the milliseconds from the signal to the first write that was begun after it and succeeded. */
   async failOver(pid: number, signal: NodeJS.Signals): Promise<number> {
     return (await this.call({ type: 'failOver', pid, signal })).outage!
+  }
+
+  async openJobs(address: StoreAddress, library: JobLibrary, size: ValueSize): Promise<void> {
+    await this.call({ type: 'openJobs', address, library, size })
+  }
+
+  /** @returns jobs a second. */
+  async runJobs(workload: JobWorkloadName, count: number): Promise<number> {
+    return (await this.call({ type: 'runJobs', workload, count })).figure!
+  }
+
+  async openWorkflows(address: StoreAddress): Promise<void> {
+    await this.call({ type: 'openWorkflows', address })
+  }
+
+  async runWorkflows(load: WorkflowLoad): Promise<number> {
+    return (await this.call({ type: 'runWorkflows', load })).figure!
   }
 
   async close(): Promise<void> {

@@ -1,9 +1,11 @@
+import type { JobQueue } from './job-queues.ts'
 import type { Member } from './member.ts'
 import type { LoadReply, LoadRequest, StoreAddress, Work } from './messages.ts'
 import { prepareTraffic, runTraffic } from './run-traffic.ts'
 import { failOver, fill, runWindow } from './run-window.ts'
 import type { Store } from './store.ts'
 import { countWork, watchSyncs } from './work-counter.ts'
+import { measureWorkflows, type Workflows } from './workflows/workflows.ts'
 
 /** Clients that connect at the same time. With many more, a busy machine misses their connect timeout. */
 const connectBatch = 10
@@ -13,6 +15,8 @@ const connectBatch = 10
  * because they are embedded in applications.
  */
 const stores: Store[] = []
+let jobs: JobQueue | undefined
+let workflows: Workflows | undefined
 let member: Member | undefined
 let stopCounting: (() => Work) | undefined
 
@@ -41,8 +45,23 @@ async function carryOut(request: LoadRequest): Promise<LoadReply> {
       return { latencies: await runTraffic(opened()[0]!, request.traffic) }
     case 'failOver':
       return { outage: await failOver(opened()[0]!, request.pid, request.signal) }
+    case 'openJobs': {
+      const { openJobs } = await import('./job-queues.ts')
+      jobs = await openJobs(request.address, request.library, request.size)
+      return {}
+    }
+    case 'runJobs': {
+      const { jobWorkloads } = await import('./job-queues.ts')
+      return { figure: await jobWorkloads[request.workload](jobs!, request.count) }
+    }
+    case 'openWorkflows':
+      workflows = await openWorkflows(request.address)
+      return {}
+    case 'runWorkflows':
+      return { figure: await measureWorkflows(workflows!, request.load) }
     case 'close':
-      await Promise.all(stores.splice(0).map((store) => store.close()))
+      await Promise.all([...stores.splice(0).map((store) => store.close()), jobs?.[Symbol.asyncDispose](), workflows?.close()])
+      jobs = workflows = undefined
       return {}
     case 'startMember': {
       watchSyncs()
@@ -72,6 +91,26 @@ async function open(address: StoreAddress): Promise<Store> {
     case 'redis':
     case 'redis-replicas':
       return (await import('./stores/redis-store.ts')).openRedisStore(address)
+    case 'dbos':
+    case 'restate':
+      throw new Error(`${address.kind} is no store`)
+  }
+}
+
+async function openWorkflows(address: StoreAddress): Promise<Workflows> {
+  switch (address.kind) {
+    case 'copycat':
+      return (await import('./workflows/copycat-workflows.ts')).openCopycatWorkflows(address)
+    case 'redis':
+      return (await import('./workflows/bullmq-workflows.ts')).openBullmqWorkflows(address)
+    case 'dbos':
+      return (await import('./workflows/dbos-workflows.ts')).openDbosWorkflows(address)
+    case 'restate':
+      return (await import('./workflows/restate-workflows.ts')).openRestateWorkflows(address)
+    case 'etcd':
+    case 'zookeeper':
+    case 'redis-replicas':
+      throw new Error(`${address.kind} has no workflows`)
   }
 }
 

@@ -3,11 +3,13 @@ import type { Operation } from '../rows.ts'
 /** Where the client connects to. */
 export interface StoreAddress {
   /** `redis-replicas`: a write is done only when a replica has it too. */
-  readonly kind: 'copycat' | 'etcd' | 'zookeeper' | 'redis' | 'redis-replicas'
+  readonly kind: 'copycat' | 'etcd' | 'zookeeper' | 'redis' | 'redis-replicas' | 'dbos' | 'restate'
   readonly host: string
   readonly port: number
   /** All members of a Copycat cluster. If this is set, the client gets these addresses instead of the one above. */
   readonly members?: readonly { readonly host: string; readonly port: number }[]
+  /** For Restate: where handlers are registered. */
+  readonly adminPort?: number
   /** For Redis: whether `ioredis` sends the commands of one turn of the event loop together. */
   readonly enableAutoPipelining?: boolean
 }
@@ -24,10 +26,29 @@ export type LoadRequest =
   | { readonly type: 'runTraffic'; readonly traffic: Traffic }
   /** Sends the signal to the leader, and waits until a write succeeds. */
   | { readonly type: 'failOver'; readonly pid: number; readonly signal: NodeJS.Signals }
+  | { readonly type: 'openJobs'; readonly address: StoreAddress; readonly library: JobLibrary; readonly size: ValueSize }
+  | { readonly type: 'runJobs'; readonly workload: JobWorkloadName; readonly count: number }
+  | { readonly type: 'openWorkflows'; readonly address: StoreAddress }
+  | { readonly type: 'runWorkflows'; readonly load: WorkflowLoad }
+  /** Closes all that is open. */
   | { readonly type: 'close' }
   /** Starts a member of a Copycat cluster in the process. Stores that are opened afterwards call that member directly. */
   | { readonly type: 'startMember'; readonly options: MemberOptions }
   | { readonly type: 'status' | 'startCounting' | 'stopCounting' }
+
+/** Whose queue runs the jobs. BullMQ runs on Redis and on Copycat. */
+export type JobLibrary = 'copycat' | 'bullmq'
+
+export type JobWorkloadName = 'addOnly' | 'workOffBacklog' | 'workOneByOne' | 'addAndWork'
+
+/** The load of one figure for workflows. A duration is in milliseconds. */
+export type WorkflowLoad =
+  /** Gives workflows a second. */
+  | { readonly of: 'steps'; readonly inFlight: number; readonly duration: number }
+  /** Gives children a second, of one parent at a time. */
+  | { readonly of: 'children'; readonly children: number; readonly duration: number }
+  /** Gives the median of the microseconds from a message to the result of the workflow that waited for it. */
+  | { readonly of: 'messages'; readonly count: number }
 
 /** What a member of a Copycat cluster is started with. */
 export interface MemberOptions {
@@ -116,6 +137,8 @@ export interface LoadReply {
   readonly latencies?: TrafficResult
   /** Milliseconds of a failover. */
   readonly outage?: number
+  /** What a load of jobs or workflows has measured. */
+  readonly figure?: number
   readonly status?: MemberStatus
   readonly work?: Work
   readonly error?: string

@@ -1,28 +1,29 @@
-// A module hook of Node.js. It makes a process load Copycat's packages from another checkout, so that the same benchmark, with
-// the same settings, measures both builds.
-import type { InitializeHook, ResolveHook } from 'node:module'
+// Makes a process load Copycat's packages from another checkout, so that the same benchmark, with the same settings, measures
+// both builds.
+import { registerHooks } from 'node:module'
 import path from 'node:path'
 import { pathToFileURL } from 'node:url'
 
-let checkout: string
-
-/** The options of Node.js that register this hook. */
+/** The options of Node.js with which a process calls {@link loadFrom} before anything else. */
 export function loadingFrom(directory: string): string[] {
-  const args = [import.meta.url, { data: path.resolve(directory) }].map((arg) => JSON.stringify(arg)).join()
-  return ['--import', `data:text/javascript,${encodeURIComponent(`import { register } from 'node:module'; register(${args})`)}`]
+  const [self, checkout] = [import.meta.url, path.resolve(directory)].map((text) => JSON.stringify(text))
+  const program = `import { loadFrom } from ${self}; loadFrom(${checkout})`
+  return ['--import', `data:text/javascript,${encodeURIComponent(program)}`]
 }
 
-/** @public Node.js calls it. */
-export const initialize: InitializeHook<string> = (directory) => {
-  checkout = directory
-}
+/**
+ * The hook is a synchronous one, because the other kind starts a thread, whose memory would count against that build.
+ * @public the options above call it.
+ */
+export function loadFrom(checkout: string): void {
+  registerHooks({
+    resolve(specifier, context, nextResolve) {
+      const [scope, name] = specifier.split('/')
+      if (scope !== '@copycat') return nextResolve(specifier, context)
 
-/** @public Node.js calls it. */
-export const resolve: ResolveHook = (specifier, context, nextResolve) => {
-  const [scope, name] = specifier.split('/')
-  if (scope !== '@copycat') return nextResolve(specifier, context)
-
-  // A package can import itself by its name, so the import is resolved as if it stood in the other checkout's package.
-  const parentURL = pathToFileURL(path.join(checkout, 'packages', name!, 'package.json')).href
-  return nextResolve(specifier, { ...context, parentURL })
+      // A package can import itself by its name, so the import is resolved as if it stood in the other checkout's package.
+      const parentURL = pathToFileURL(path.join(checkout, 'packages', name!, 'package.json')).href
+      return nextResolve(specifier, { ...context, parentURL })
+    },
+  })
 }

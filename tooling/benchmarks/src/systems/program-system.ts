@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process'
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -13,9 +13,14 @@ export interface Servers {
   readonly kind: StoreAddress['kind']
   readonly program: string
   /** The arguments of each server, and the port for its clients. */
-  readonly servers: readonly { readonly args: readonly string[]; readonly port: number }[]
+  readonly servers: readonly ({ readonly args: readonly string[] } & Pick<StoreAddress, 'port' | 'adminPort'>)[]
+  readonly spawnOptions?: SpawnOptions
+  /** For a program that would leave processes behind after the default, SIGKILL. */
+  readonly stopSignal?: NodeJS.Signals
   /** Asks the server at a port. It gives undefined, or rejects, while the server does not serve. */
   roleAt(port: number): Promise<Connection | undefined>
+  /** Is called when the servers have stopped. */
+  cleanUp?(): Promise<void>
 }
 
 const host = '127.0.0.1'
@@ -50,8 +55,8 @@ export class ProgramSystem implements System {
   /** A single server also stands in for a follower. For `cluster`, the clients get the leader's address. */
   async address(route: Route): Promise<StoreAddress> {
     const role = route === 'cluster' ? 'leader' : route
-    const { port } = this.setup.servers[Math.max(0, (await this.roles()).indexOf(role))]!
-    return { kind: this.setup.kind, host, port }
+    const { args: _, ...ports } = this.setup.servers[Math.max(0, (await this.roles()).indexOf(role))]!
+    return { kind: this.setup.kind, host, ...ports }
   }
 
   async cpu(): Promise<number> {
@@ -70,7 +75,8 @@ export class ProgramSystem implements System {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.processes.map(kill))
+    await Promise.all(this.processes.map((each) => kill(each, this.setup.stopSignal)))
+    await this.setup.cleanUp?.()
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -78,7 +84,7 @@ export class ProgramSystem implements System {
   }
 
   private spawn(at: number): ChildProcess {
-    return spawn(this.setup.program, this.setup.servers[at]!.args, { stdio: 'ignore' })
+    return spawn(this.setup.program, this.setup.servers[at]!.args, { ...this.setup.spawnOptions, stdio: 'ignore' })
   }
 
   /** Waits until every server serves, and one leads. */

@@ -1,4 +1,4 @@
-import { type ChildProcess, execFileSync } from 'node:child_process'
+import { type ChildProcess, execFile, execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { accessSync, constants } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -37,14 +37,19 @@ export async function memoryOf(pid: number): Promise<number> {
 
 /** The first number of a version, such as 3.4.23, in what a program prints. */
 export function versionOf(program: string, args: readonly string[]): string {
-  return /\d+\.\d+\.\d+/.exec(execFileSync(program, args, { encoding: 'utf8' }))?.[0] ?? 'of an unknown version'
+  return /\d+\.\d+(?:\.\d+)?/.exec(execFileSync(program, args, { encoding: 'utf8' }))?.[0] ?? 'of an unknown version'
 }
 
-/** Ends a process at once, and waits until it is gone. */
-export async function kill(child: ChildProcess): Promise<void> {
+/** Whether a program exits with 0. */
+export function succeeds(program: string, args: readonly string[]): Promise<boolean> {
+  return new Promise((resolve) => void execFile(program, args, (error) => resolve(error === null)))
+}
+
+/** Ends a process, and waits until it is gone. */
+export async function kill(child: ChildProcess, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
   if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return
 
   const ended = once(child, 'exit')
-  child.kill('SIGKILL')
+  child.kill(signal)
   await ended
 }

@@ -18,11 +18,9 @@ const synced = { appendonly: 'yes', appendfsync: 'always', save: '' }
 
 export const syncedRedis: RedisSetup = { title: 'one server with fsync', size: 1, persistence: synced }
 
-export const redisSetups: readonly RedisSetup[] = [
-  { title: 'three servers with fsync', size: 3, persistence: synced },
-  syncedRedis,
-  { title: 'one server with default settings', size: 1, persistence: {} },
-]
+export const replicatedRedis: RedisSetup = { title: 'three servers with fsync', size: 3, persistence: synced }
+
+export const defaultRedis: RedisSetup = { title: 'one server with default settings', size: 1, persistence: {} }
 
 /** Starts Redis alone, or with two replicas. */
 export async function startRedis(

@@ -2,11 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { createBackend } from '@copycat/bullmq'
 import { CopycatClient } from '@copycat/core'
 import { DistributedJobQueue } from '@copycat/resources-jobs'
-import type { Address } from '@copycat/transport'
 import { TcpTransport } from '@copycat/transport-tcp'
 import { type BackendFactory, createRedisBackend, Queue, Worker } from 'bullmq'
-import type { StoreAddress, ValueSize } from '../load/messages.ts'
-import { secrets } from '../load/secrets.ts'
+import type { JobLibrary, JobWorkloadName, StoreAddress, ValueSize } from './messages.ts'
+import { secrets } from './secrets.ts'
 
 /** Calls of `add` in flight, and jobs that run at a time beside them. */
 const inFlight = 64
@@ -37,12 +36,18 @@ export interface JobQueue extends AsyncDisposable {
 }
 
 /** Measures so many jobs, and leaves the queue without workers and unfinished jobs. @returns jobs a second. */
-export type JobWorkload = (queue: JobQueue, count: number) => Promise<number>
+type JobWorkload = (queue: JobQueue, count: number) => Promise<number>
 
-export async function openCopycatJobs(servers: readonly Address[], size: ValueSize): Promise<JobQueue> {
+export async function openJobs(address: StoreAddress, library: JobLibrary, size: ValueSize): Promise<JobQueue> {
+  if (address.kind !== 'copycat') return openBullmq(address, size)
+
+  const { host, port } = address
+  const client = await CopycatClient.open({ members: [{ host, port }], transport: new TcpTransport({ secrets }) })
+  return library === 'copycat' ? openCopycatJobs(client, size) : openBullmqOnCopycat(client, address, size)
+}
+
+async function openCopycatJobs(client: CopycatClient, size: ValueSize): Promise<JobQueue> {
   const mail = mails[size]
-  const members = servers.map(({ host, port }) => ({ host, port }))
-  const client = await CopycatClient.open({ members, transport: new TcpTransport({ secrets }) })
   const queue = await client.create('/mails', DistributedJobQueue<typeof mail, void>)
   await queue.configure({ retention: { completed: { count: completedCount } } })
 
@@ -56,17 +61,13 @@ export async function openCopycatJobs(servers: readonly Address[], size: ValueSi
 }
 
 /** The same queue and workers as on Redis, with Copycat as their backend. */
-export async function openBullmqOnCopycat([server]: readonly Address[], size: ValueSize): Promise<JobQueue> {
-  const client = await CopycatClient.open({
-    members: [{ host: server!.host, port: server!.port }],
-    transport: new TcpTransport({ secrets }),
-  })
-  const queue = openBullmq(server!, size, createBackend(client))
+function openBullmqOnCopycat(client: CopycatClient, address: StoreAddress, size: ValueSize): JobQueue {
+  const queue = openBullmq(address, size, createBackend(client))
   return { ...queue, [Symbol.asyncDispose]: async () => queue[Symbol.asyncDispose]().then(() => client.close()) }
 }
 
-export function openBullmq(
-  { host, port, enableAutoPipelining = false }: Pick<StoreAddress, 'host' | 'port' | 'enableAutoPipelining'>,
+function openBullmq(
+  { host, port, enableAutoPipelining = false }: StoreAddress,
   size: ValueSize,
   backend: BackendFactory = createRedisBackend,
 ): JobQueue {
@@ -87,7 +88,7 @@ export function openBullmq(
 }
 
 /** Adds jobs one by one while no worker runs. */
-export const addOnly: JobWorkload = async (queue, count) => {
+const addOnly: JobWorkload = async (queue, count) => {
   const start = performance.now()
   await addEach(queue, count)
 
@@ -98,10 +99,10 @@ export const addOnly: JobWorkload = async (queue, count) => {
 }
 
 /** Runs jobs that were added before. The time includes the start of the worker. */
-export const workOffBacklog: JobWorkload = (queue, count) => measureBacklog(queue, count, backlogConcurrency)
+const workOffBacklog: JobWorkload = (queue, count) => measureBacklog(queue, count, backlogConcurrency)
 
 /** As {@link workOffBacklog}, with a worker that runs one job at a time. */
-export const workOneByOne: JobWorkload = (queue, count) => measureBacklog(queue, count, 1)
+const workOneByOne: JobWorkload = (queue, count) => measureBacklog(queue, count, 1)
 
 async function measureBacklog(queue: JobQueue, count: number, concurrency: number): Promise<number> {
   for (let added = 0; added < count; added += bulkSize) await queue.addBulk(Math.min(bulkSize, count - added))
@@ -114,7 +115,7 @@ async function measureBacklog(queue: JobQueue, count: number, concurrency: numbe
 }
 
 /** Adds jobs one by one while a worker runs them. */
-export const addAndWork: JobWorkload = async (queue, count) => {
+const addAndWork: JobWorkload = async (queue, count) => {
   const worker = await queue.work(inFlight)
   const start = performance.now()
   await addEach(queue, count)
@@ -124,6 +125,8 @@ export const addAndWork: JobWorkload = async (queue, count) => {
   await worker.close()
   return rate
 }
+
+export const jobWorkloads: Readonly<Record<JobWorkloadName, JobWorkload>> = { addOnly, workOffBacklog, workOneByOne, addAndWork }
 
 async function addEach(queue: JobQueue, count: number): Promise<void> {
   let added = 0
