@@ -23,6 +23,7 @@ function read(content: string | Uint8Array, name = 'secret') {
 it.each([
   ['a byte order mark and CRLF', `\ufeff${secret}\r\n`],
   ['UTF-16', Buffer.from(`\ufeff${secret}\r\n`, 'utf16le')],
+  ['big-endian UTF-16', Buffer.from(`\ufeff${secret}\r\n`, 'utf16le').swap16()],
   ['blank lines', `\n${secret}\n\n`],
 ])('a secret file with %s holds the same secret as a clean one', (_, content) => {
   expect(read(content)).toBe(secret)
