@@ -55,7 +55,9 @@ export interface NumberEntry<V> {
 interface Leaf<V> {
   readonly keys: number[]
   readonly subkeys: number[]
-  readonly values: V[]
+  readonly values: (V | undefined)[]
+  /** The position of the first entry. Those before it were deleted: a queue is emptied from its start, and `shift` is slow. */
+  first: number
   /** The map's `epoch` when the leaf was created. A snapshot may share a leaf of an earlier epoch, so it is copied on write. */
   readonly epoch: number
 }
@@ -95,12 +97,18 @@ export class NumberMap<V> extends SlicedState implements MemoryUser {
 
   /** The lowest key, or `Infinity` if the map is empty. */
   get firstKey(): number {
-    return this.count === 0 ? Infinity : this.leaves[0]!.keys[0]!
+    if (this.count === 0) return Infinity
+
+    const { keys, first } = this.leaves[0]!
+    return keys[first]!
   }
 
   /** The value of the first entry. */
   get firstValue(): V | undefined {
-    return this.count === 0 ? undefined : this.leaves[0]!.values[0]
+    if (this.count === 0) return undefined
+
+    const { values, first } = this.leaves[0]!
+    return values[first]
   }
 
   /** Bytes of memory that the map takes, roughly. It is kept up to date with each change. */
@@ -124,7 +132,10 @@ export class NumberMap<V> extends SlicedState implements MemoryUser {
     if (Number.isNaN(key) || Number.isNaN(subkey)) throw new RangeError('a key of a NumberMap must not be NaN')
 
     this.account(key, subkey, value, 1)
-    if (this.leaves.length === 0) this.leaves.push({ keys: [], subkeys: [], values: [], epoch: this.epoch })
+    if (this.leaves.length === 0) {
+      this.leaves = [this.leafWith(key, subkey, value)]
+      return undefined
+    }
 
     const index = this.leafIndex(key, subkey)
     const leaf = this.makeWritable(index)
@@ -137,22 +148,26 @@ export class NumberMap<V> extends SlicedState implements MemoryUser {
       return previous
     }
 
-    // Adding 0 turns -0 into 0, so that the key is the same after a snapshot is restored.
-    if (position === leaf.keys.length) {
-      leaf.keys.push(key + 0)
-      leaf.subkeys.push(subkey + 0)
-      leaf.values.push(value)
-    } else {
-      leaf.keys.splice(position, 0, key + 0)
-      leaf.subkeys.splice(position, 0, subkey + 0)
-      leaf.values.splice(position, 0, value)
+    // Ascending keys are the common case: begin a new leaf for them, so that the old one stays full.
+    const { keys, subkeys, values } = leaf
+    const isAppend = position === keys.length
+    if (isAppend && position >= maxLeafLength && index === this.leaves.length - 1) {
+      this.leaves.push(this.leafWith(key, subkey, value))
+      return undefined
     }
 
-    // Ascending keys are the common case: on an append, split off only the new entry, so that the old leaf stays full.
-    if (leaf.keys.length > maxLeafLength) {
-      const isAppend = position === maxLeafLength && index === this.leaves.length - 1
-      this.split(index, isAppend ? position : maxLeafLength / 2)
+    // Adding 0 turns -0 into 0, so that the key is the same after a snapshot is restored.
+    if (isAppend) {
+      keys[position] = key + 0
+      subkeys[position] = subkey + 0
+      values[position] = value
+    } else {
+      keys.splice(position, 0, key + 0)
+      subkeys.splice(position, 0, subkey + 0)
+      values.splice(position, 0, value)
     }
+
+    if (keys.length > maxLeafLength) this.split(index)
     return undefined
   }
 
@@ -164,21 +179,22 @@ export class NumberMap<V> extends SlicedState implements MemoryUser {
     const position = lowerBound(this.leaves[index]!, key, subkey)
     if (!isAt(this.leaves[index]!, position, key, subkey)) return undefined
 
-    const { keys, subkeys, values } = this.makeWritable(index)
+    const leaf = this.makeWritable(index)
+    const { keys, subkeys, values } = leaf
     const value = values[position] as V
     this.account(key, subkey, value, -1)
 
-    if (position === 0) {
-      keys.shift()
-      subkeys.shift()
-      values.shift()
+    if (position === leaf.first) {
+      values[position] = undefined
+      leaf.first += 1
     } else {
       keys.splice(position, 1)
       subkeys.splice(position, 1)
       values.splice(position, 1)
     }
 
-    if (keys.length === 0) this.leaves.splice(index, 1)
+    if (this.count === 0) this.leaves = []
+    else if (lengthOf(leaf) === 0) this.leaves.splice(index, 1)
     else if (!this.merge(index)) this.merge(index - 1)
     return value
   }
@@ -213,8 +229,9 @@ export class NumberMap<V> extends SlicedState implements MemoryUser {
     if (this.count === 0) return undefined
 
     const index = this.leafIndex(key, subkey)
-    const position = lowerBound(this.leaves[index]!, key, subkey)
-    if (position > 0) return this.entryAt(index, position - 1)
+    const leaf = this.leaves[index]!
+    const position = lowerBound(leaf, key, subkey)
+    if (position > leaf.first) return this.entryAt(index, position - 1)
     return index === 0 ? undefined : this.entryAt(index - 1, this.leaves[index - 1]!.keys.length - 1)
   }
 
@@ -223,8 +240,9 @@ export class NumberMap<V> extends SlicedState implements MemoryUser {
     if (this.count === 0) return 0
 
     const index = this.leafIndex(key, subkey)
-    let count = lowerBound(this.leaves[index]!, key, subkey)
-    for (let before = 0; before < index; before++) count += this.leaves[before]!.keys.length
+    const leaf = this.leaves[index]!
+    let count = lowerBound(leaf, key, subkey) - leaf.first
+    for (let before = 0; before < index; before++) count += lengthOf(this.leaves[before]!)
     return count
   }
 
@@ -232,9 +250,9 @@ export class NumberMap<V> extends SlicedState implements MemoryUser {
   at(rank: number): NumberEntry<V> | undefined {
     let left = rank
     for (let index = 0; left >= 0 && index < this.leaves.length; index++) {
-      const { length } = this.leaves[index]!.keys
-      if (left < length) return this.entryAt(index, left)
-      left -= length
+      const leaf = this.leaves[index]!
+      if (left < lengthOf(leaf)) return this.entryAt(index, leaf.first + left)
+      left -= lengthOf(leaf)
     }
     return undefined
   }
@@ -299,30 +317,38 @@ export class NumberMap<V> extends SlicedState implements MemoryUser {
    * @param position may be the leaf's length, which means the start of the next leaf.
    */
   private entryAt(index: number, position: number): NumberEntry<V> | undefined {
-    const leaf = this.leaves[index]
-    if (leaf === undefined) return undefined
-    if (position === leaf.keys.length) return this.entryAt(index + 1, 0)
-    return { key: leaf.keys[position]!, subkey: leaf.subkeys[position]!, value: leaf.values[position] as V }
+    const { keys, subkeys, values } = this.leaves[index]!
+    if (position < keys.length) return { key: keys[position]!, subkey: subkeys[position]!, value: values[position] as V }
+    return index + 1 < this.leaves.length ? this.entryAt(index + 1, this.leaves[index + 1]!.first) : undefined
   }
 
   private makeWritable(index: number): Leaf<V> {
     const leaf = this.leaves[index]!
-    const { epoch } = this
-    if (leaf.epoch === epoch) return leaf
+    if (leaf.epoch === this.epoch) return leaf
 
-    const copy = { keys: leaf.keys.slice(), subkeys: leaf.subkeys.slice(), values: leaf.values.slice(), epoch }
+    // The entries keep their positions.
+    const copy = this.slice(leaf, 0)
+    copy.first = leaf.first
     this.leaves[index] = copy
     return copy
   }
 
-  private split(index: number, position: number): void {
-    const { keys, subkeys, values, epoch } = this.leaves[index]!
-    this.leaves.splice(index + 1, 0, {
-      keys: keys.splice(position),
-      subkeys: subkeys.splice(position),
-      values: values.splice(position),
-      epoch,
-    })
+  private leafWith(key: number, subkey: number, value: V): Leaf<V> {
+    return { keys: [key + 0], subkeys: [subkey + 0], values: [value], first: 0, epoch: this.epoch }
+  }
+
+  /** A new leaf with some entries of this one. */
+  private slice({ keys, subkeys, values }: Leaf<V>, from: number, to?: number): Leaf<V> {
+    const { epoch } = this
+    return { keys: keys.slice(from, to), subkeys: subkeys.slice(from, to), values: values.slice(from, to), first: 0, epoch }
+  }
+
+  /** Halves a full leaf, unless dropping its deleted entries makes enough room. */
+  private split(index: number): void {
+    const leaf = this.leaves[index]!
+    const middle = leaf.first + (lengthOf(leaf) >>> 1)
+    if (lengthOf(leaf) <= mergeLength) this.leaves[index] = this.slice(leaf, leaf.first)
+    else this.leaves.splice(index, 1, this.slice(leaf, leaf.first, middle), this.slice(leaf, middle))
   }
 
   /**
@@ -332,14 +358,15 @@ export class NumberMap<V> extends SlicedState implements MemoryUser {
   private merge(index: number): boolean {
     if (index < 0 || index + 1 >= this.leaves.length) return false
 
+    const leaf = this.leaves[index]!
     const next = this.leaves[index + 1]!
-    if (this.leaves[index]!.keys.length + next.keys.length > mergeLength) return false
+    if (lengthOf(leaf) + lengthOf(next) > mergeLength) return false
 
-    const { keys, subkeys, values } = this.makeWritable(index)
-    keys.push(...next.keys)
-    subkeys.push(...next.subkeys)
-    values.push(...next.values)
-    this.leaves.splice(index + 1, 1)
+    const merged = this.slice(leaf, leaf.first)
+    merged.keys.push(...next.keys.slice(next.first))
+    merged.subkeys.push(...next.subkeys.slice(next.first))
+    merged.values.push(...next.values.slice(next.first))
+    this.leaves.splice(index, 2, merged)
     return true
   }
 
@@ -351,8 +378,12 @@ export class NumberMap<V> extends SlicedState implements MemoryUser {
   }
 }
 
-function beginsAfter({ keys, subkeys }: Leaf<unknown>, key: number, subkey: number): boolean {
-  return keys[0]! > key || (keys[0] === key && subkeys[0]! > subkey)
+function lengthOf({ keys, first }: Leaf<unknown>): number {
+  return keys.length - first
+}
+
+function beginsAfter({ keys, subkeys, first }: Leaf<unknown>, key: number, subkey: number): boolean {
+  return keys[first]! > key || (keys[first] === key && subkeys[first]! > subkey)
 }
 
 function isAt({ keys, subkeys }: Leaf<unknown>, position: number, key: number, subkey: number): boolean {
@@ -360,10 +391,11 @@ function isAt({ keys, subkeys }: Leaf<unknown>, position: number, key: number, s
 }
 
 /** The position in the leaf of the first entry at or after (`key`, `subkey`). */
-function lowerBound({ keys, subkeys }: Leaf<unknown>, key: number, subkey: number): number {
-  let low = 0
+function lowerBound({ keys, subkeys, first }: Leaf<unknown>, key: number, subkey: number): number {
+  let low = first
   let high = keys.length
-  if (high === 0 || keys[high - 1]! < key) return high
+  if (keys[high - 1]! < key) return high
+  if (keys[low] === key && subkeys[low]! >= subkey) return low
 
   while (low < high) {
     const middle = (low + high) >>> 1
@@ -381,8 +413,8 @@ function* encodeChunks<V>(leaves: readonly Leaf<V>[], field: FieldCodec<V>): Gen
   const scratch = new ScratchBuffer()
   let out: HeapBuffer | undefined
 
-  for (const { keys, subkeys, values } of leaves) {
-    for (let position = 0; position < keys.length; position++) {
+  for (const { keys, subkeys, values, first } of leaves) {
+    for (let position = first; position < keys.length; position++) {
       out ??= scratch.begin()
       writeKey(out, keys[position]!)
       writeKey(out, subkeys[position]!)
