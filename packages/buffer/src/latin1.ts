@@ -7,6 +7,8 @@ interface NativeLatin1 {
 const native = globalThis.Buffer?.prototype as unknown as NativeLatin1 | undefined
 // Longer argument lists overflow the stack of some engines.
 const chunkLength = 4096
+/** Most results of commands are this short. */
+const shortLength = 8
 
 /**
  * Converts the bytes from `start` to `end` to a string with one character (U+0000 to U+00FF) for each byte. Use this for opaque
@@ -16,7 +18,17 @@ const chunkLength = 4096
 export function latin1FromBytes(bytes: Uint8Array, start = 0, end: number = bytes.length): string {
   if (!(start >= 0 && start <= end && end <= bytes.length))
     throw new RangeError(`the range ${start} to ${end} is not within ${bytes.length} bytes`)
+
+  if (end - start <= shortLength) return shortLatin1(bytes, start, end - start)
   return native === undefined ? latin1InChunks(bytes, start, end) : native.latin1Slice.call(bytes, start, end)
+}
+
+/** Takes a third of the time of native code, or of a loop. */
+function shortLatin1(bytes: Uint8Array, start: number, length: number): string {
+  const at = (index: number): number => (index < length ? bytes[start + index]! : 0)
+  if (length <= 1) return length === 0 ? '' : String.fromCharCode(at(0))
+
+  return String.fromCharCode(at(0), at(1), at(2), at(3), at(4), at(5), at(6), at(7)).slice(0, length)
 }
 
 /** `latin1FromBytes` for engines without Buffer. The result is the same, but the bounds are not checked. */

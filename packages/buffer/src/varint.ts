@@ -23,9 +23,9 @@ export function writeVarint(bytes: Uint8Array, at: number, value: number): numbe
   let rest = value
   let end = at
 
-  // Use division as long as bit operations would overflow.
+  // Use division as long as a shift would overflow. A mask reads the low 32 bits of any safe integer.
   while (rest >= 0x8000_0000) {
-    bytes[end++] = (rest % 0x80) | 0x80
+    bytes[end++] = (rest & 0x7f) | 0x80
     rest = Math.floor(rest / 0x80)
   }
 

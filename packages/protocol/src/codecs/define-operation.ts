@@ -107,14 +107,17 @@ function define<Input, Result>(
     }
     declare readonly input: Input
 
+    /** Error messages name the class. If the name were redefined afterwards, V8 would read the static fields more slowly. */
+    static override get name(): string {
+      return name
+    }
+
     constructor(input: Input) {
       super()
       this.input = input
     }
   }
 
-  // Error messages name the class.
-  Object.defineProperty(Defined, 'name', { value: name })
   return Object.assign(Defined, flags)
 }
 

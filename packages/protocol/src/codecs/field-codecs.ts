@@ -114,14 +114,14 @@ export function listField<T>(item: FieldCodec<T>, maxLength: number): FieldCodec
  * @experimental
  */
 export function recordField<T>(fields: Fields<T>): FieldCodec<T> {
-  const names = Object.keys(fields) as (keyof T)[]
+  const named = (Object.keys(fields) as (keyof T)[]).map((name) => ({ name, field: fields[name] }))
   return {
     write: (out, record) => {
-      for (const name of names) fields[name].write(out, record[name])
+      for (const { name, field } of named) field.write(out, record[name])
     },
     read: (input) => {
       const record = {} as T
-      for (const name of names) record[name] = fields[name].read(input)
+      for (const { name, field } of named) record[name] = field.read(input)
       return record
     },
   }

@@ -33,6 +33,9 @@ export class OpaqueReader {
    * @throws {RangeError} when it is cut short.
    */
   varint(): number {
+    // Most numbers have one byte.
+    if (this.offset < this.end && this.bytes[this.offset]! < 0x80) return this.bytes[this.offset++]!
+
     const value = readVarint(this.bytes, this.offset, this.end)
     if (value === undefined) throw new RangeError('a number is truncated')
 

@@ -126,12 +126,14 @@ export function fieldResult<Result>(field: FieldCodec<Result>): ResultCodec<Resu
       scratch = undefined
       field.write(out, result)
 
-      if (out.capacity > maxScratchBytes) return out.bytes.subarray(0, out.position)
+      const { bytes, position } = out
+      if (bytes.length > maxScratchBytes) return bytes.subarray(0, position)
 
-      const encoded = latin1FromBytes(out.bytes, 0, out.position)
+      const encoded = latin1FromBytes(bytes, 0, position)
 
-      // Bytes that the next field skips must be zeros.
-      out.bytes.fill(0, 0, out.position)
+      // Bytes that the next field skips must be zeros. For a few of them, a loop is cheaper than a call of native code.
+      if (position > 32) bytes.fill(0, 0, position)
+      else for (let index = 0; index < position; index++) bytes[index] = 0
       scratch = out
       return encoded
     },
