@@ -163,12 +163,19 @@ export function writeOperationHeader(out: BufferOutput, tag: number, id: Resourc
   out.writeUint8(tag).writeSafeInteger(id)
 }
 
-/**
- * The resource of the operation at `start`, or any number when the bytes are malformed. Reads without a DataView, because this
- * runs for every command.
- */
+/** The resource of the operation at `start`, or any number when the bytes are malformed. */
 export function operationResource(bytes: Uint8Array, start: number): ResourceId {
-  const low = bytes[start + 1]! | (bytes[start + 2]! << 8) | (bytes[start + 3]! << 16) | (bytes[start + 4]! << 24)
-  const high = bytes[start + 5]! | (bytes[start + 6]! << 8) | (bytes[start + 7]! << 16) | (bytes[start + 8]! << 24)
+  return resourceAt(bytes, start + 1)
+}
+
+/** The resource that has published an event of {@link encodeEvent}. */
+export function eventResource(bytes: Uint8Array): ResourceId {
+  return resourceAt(bytes, 0)
+}
+
+/** Reads without a DataView, because this runs for every command and event. */
+function resourceAt(bytes: Uint8Array, at: number): ResourceId {
+  const low = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)
+  const high = bytes[at + 4]! | (bytes[at + 5]! << 8) | (bytes[at + 6]! << 16) | (bytes[at + 7]! << 24)
   return (high >>> 0) * 0x1_0000_0000 + (low >>> 0)
 }

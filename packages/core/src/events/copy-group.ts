@@ -1,8 +1,8 @@
-import { HeapBuffer } from '@copycat/buffer'
 import { afterWrappers } from '@copycat/client/internal'
 import type { Serializer } from '@copycat/serializer'
 import { type Listener, listenerOf, withoutAsyncContext } from '@copycat/utils'
 import { InterestIndex, type TopicFilter } from './interest-index.ts'
+import { eventResource } from '../manager-operations.ts'
 import type { CallOptions, OperationClient } from '../operation-client.ts'
 import type { ResourceId } from '../resource-path.ts'
 
@@ -149,7 +149,7 @@ export class CopyGroup {
     if (this.byResource.size === 0) return
 
     for (const bytes of events) {
-      const copies = this.byResource.get(HeapBuffer.wrap(bytes).readSafeInteger())
+      const copies = this.byResource.get(eventResource(bytes))
       if (copies === undefined) continue
 
       const event: unknown = this.serializer.readObject(bytes, 8)

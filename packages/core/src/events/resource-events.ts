@@ -1,4 +1,3 @@
-import { HeapBuffer } from '@copycat/buffer'
 import type { Serializer } from '@copycat/serializer'
 import {
   bindAsyncContext,
@@ -14,6 +13,7 @@ import { AbortListeners } from '@copycat/utils/internal'
 import { deletion } from './deletion.ts'
 import { CopyGroup } from './copy-group.ts'
 import { KeyMutex } from '../key-mutex.ts'
+import { eventResource } from '../manager-operations.ts'
 import type { OperationClient } from '../operation-client.ts'
 import type { Interest } from './interest-index.ts'
 import { ResourceListeners } from './resource-listeners.ts'
@@ -130,7 +130,7 @@ export class ResourceEvents {
   }
 
   private dispatch(bytes: Uint8Array): void {
-    const resource = HeapBuffer.wrap(bytes).readSafeInteger()
+    const resource = eventResource(bytes)
     const listeners = this.byResource.get(resource)
     const isKept = this.deleted.get(resource) === false
     if (listeners === undefined && !isKept) return

@@ -22,7 +22,7 @@ export function hasAlarms({ isMemoryFull, isDiskFull, resources }: QuotaAlarms):
  * @param resource the id of a resource's memory account. Without it, only the cluster-wide alarms count.
  */
 export function isOverQuota({ isMemoryFull, isDiskFull, resources }: QuotaAlarms, resource?: number): boolean {
-  return isMemoryFull || isDiskFull || (resource !== undefined && resources.has(resource))
+  return isMemoryFull || isDiskFull || (resources.size > 0 && resource !== undefined && resources.has(resource))
 }
 
 /** Encodes the alarms: u8 flags (1: memory is full, 2: disk is full), varint count of resources; for each: u64 id. */

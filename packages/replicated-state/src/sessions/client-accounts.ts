@@ -44,6 +44,12 @@ export class Account implements Record<QuotaKind, number> {
     this.total = total
   }
 
+  /** Several times as fast as `account[kind]`, and each command asks. */
+  usageOf(kind: QuotaKind): number {
+    if (kind === 'results') return this.results
+    return kind === 'events' ? this.events : this.sessions
+  }
+
   add(sessions: number, results: number, events: number): void {
     this.sessions += sessions
     this.results += results
@@ -115,7 +121,7 @@ export class ClientAccounts {
   fairShare(account: Account, kept: QuotaKind, expected: number = 0): number {
     const { limits, total, accounts } = this
     const { maxSessions, maxUnacknowledgedBytes } = this.limitsOf(account.name)
-    const others = total[kept] - account[kept] + expected
+    const others = total.usageOf(kept) - account.usageOf(kept) + expected
     if (kept === 'sessions') return maxSessions ?? Math.max(minSessions, fairShare(limits.maxSessions, others, accounts.size))
 
     return maxUnacknowledgedBytes === undefined
@@ -157,7 +163,7 @@ export class ClientAccounts {
 
   private sessionQuotaOf(account: Account, kept: QuotaKind, own: number, expected: number = 0): number {
     const quota = this.fairShare(account, kept, expected)
-    const others = account[kept] - own + expected
+    const others = account.usageOf(kept) - own + expected
     return Math.max(0, Math.min(quota - others, fairShare(quota, others, account.sessions)))
   }
 }
