@@ -81,11 +81,14 @@ const introducedBy = {
 
 export type QueueRule = keyof typeof introducedBy
 
+/** Each command asks for several rules, and V8 finds a varying key several times as fast in a `Map`. */
+const revisions = new Map<string, number>(Object.entries(introducedBy))
+
 /** The revision that has brought a rule. */
 export function revisionOf(rule: QueueRule): number {
-  return introducedBy[rule]
+  return revisions.get(rule)!
 }
 
 export function hasQueueRule(revision: number, rule: QueueRule): boolean {
-  return revision >= introducedBy[rule]
+  return revision >= revisionOf(rule)
 }

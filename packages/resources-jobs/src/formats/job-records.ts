@@ -1,7 +1,7 @@
 // Every job passes through these codecs several times on each member. They are written out, because the generic `recordField`
 // reads fields by name, which is several times slower.
 
-import { choiceField, type FieldCodec, flagField, listField, opaqueField, rangeField, recordField, textField } from '@copycat/kit'
+import { choiceField, type FieldCodec, flagField, listField, opaqueField, rangeField, recordField } from '@copycat/kit'
 import type { SessionId } from '@copycat/utils'
 import type { JobState } from '../job-types.ts'
 import { limits, nameField, readAtMost, readText, unlimited } from './fields.ts'
@@ -264,8 +264,13 @@ export interface JobEnd {
   readonly output: string
 }
 
-export const jobEndField: FieldCodec<JobEnd> = recordField<JobEnd>({
-  state: choiceField<JobEnd['state']>([...jobStates, 'unknown']),
-  error: textField,
-  output: opaqueField,
-})
+const endStateField = choiceField<JobEnd['state']>([...jobStates, 'unknown'])
+
+export const jobEndField: FieldCodec<JobEnd> = {
+  write(out, { state, error, output }) {
+    endStateField.write(out, state)
+    out.writeString(error)
+    opaqueField.write(out, output)
+  },
+  read: (input) => ({ state: endStateField.read(input), error: input.text(), output: input.sized() }),
+}

@@ -96,13 +96,18 @@ export const ChangeSettings: CommandType<SettingsChange> = defineCommand('change
   since: 4,
 })
 
+const awaitedField: FieldCodec<{ request: number; id: number }> = {
+  write: (out, { request, id }) => void out.writeVarint(request).writeVarint(id),
+  read: (input) => ({ request: input.varint(), id: input.varint() }),
+}
+
 /**
  * Returns how a job has ended. If it has not ended, the event {@link ended} answers later. It may use the quota's reserve,
  * because a client whose job was accepted must be able to wait for it, also if that job has filled the queue.
  */
 export const AwaitEnd: CommandType<{ request: number; id: number }, JobEnd | undefined> = defineCommand(
   'awaitEnd',
-  { request: countField, id: countField },
+  awaitedField,
   optionalField(jobEndField),
   { needsOnlyRead: true, allowedOverQuota: 'reserve' },
 )

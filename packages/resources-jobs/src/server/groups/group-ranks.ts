@@ -29,7 +29,8 @@ export class GroupRanks {
 
   /** A job was added, moved or removed. The `GroupIndex` must know that already. */
   onChange(before: JobRecord | undefined, job: JobRecord | undefined): void {
-    const [wasFailingIn, isFailingIn] = [failingGroupOf(before), failingGroupOf(job)]
+    const wasFailingIn = failingGroupOf(before)
+    const isFailingIn = failingGroupOf(job)
     if (wasFailingIn !== isFailingIn) {
       if (wasFailingIn !== '') this.recount(wasFailingIn, -1)
       if (isFailingIn !== '') this.recount(isFailingIn, 1)

@@ -24,14 +24,17 @@ const reportedFailures = 3
 
 const jobsPerSlice = 1_000
 
+/** The jobs that are in one state. */
+interface StateIndex {
+  /** Keyed by `JobRecord.position`. */
+  readonly ids: NumberMap<number>
+  readonly ages: AgeOrder
+}
+
 /** The jobs of a queue with their steps, and the indexes by state and by due time. */
 export class JobTable {
   private readonly jobs = new NumberMap(jobField, { hash: hashJob, bytes: bytesOfJob })
-  /** For each state, the ids of its jobs, keyed by `JobRecord.position`. */
-  private readonly states = Object.fromEntries(jobStates.map((state) => [state, idMap()])) as Readonly<
-    Record<JobState, NumberMap<number>>
-  >
-  private readonly ages = Object.fromEntries(jobStates.map((state) => [state, new AgeOrder()])) as Record<JobState, AgeOrder>
+  private readonly states = new Map(jobStates.map((state) => [state, { ids: idMap(), ages: new AgeOrder() }]))
   /** The ids of delayed and retrying jobs, sorted by the time of day at which they are due, then by id. */
   readonly delays: NumberMap<number> = idMap()
   /** The ids of active jobs with a deadline (attempt timeout, or time left to stop), sorted by that logged time, then by id. */
@@ -54,7 +57,7 @@ export class JobTable {
   get parts(): Snapshottable[] {
     return [
       this.jobs,
-      ...Object.values(this.states),
+      ...this.states.values().map(({ ids }) => ids),
       this.delays,
       this.deadlines,
       this.oftenInterrupted,
@@ -72,12 +75,13 @@ export class JobTable {
 
     let count = 0
     for (const state of jobStates) {
-      this.ages[state].clear()
+      const { ages } = this.indexOf(state)
+      ages.clear()
       for (const job of this.inState(state)) {
         this.resultBytes += resultBytesOf(job)
         this.groups.add(job)
         this.groupRanks.onChange(undefined, job)
-        this.ages[state].add(job)
+        ages.add(job)
         if (++count % jobsPerSlice === 0) yield
       }
     }
@@ -88,12 +92,12 @@ export class JobTable {
   }
 
   count(state: JobState): number {
-    return this.states[state].size
+    return this.indexOf(state).ids.size
   }
 
   /** The job with the lowest position in a state. */
   first(state: JobState): JobRecord | undefined {
-    const id = this.states[state].firstValue
+    const id = this.indexOf(state).ids.firstValue
     return id === undefined ? undefined : this.jobs.get(id)
   }
 
@@ -112,7 +116,7 @@ export class JobTable {
       return
     }
 
-    const ids = this.states[state]
+    const { ids } = this.indexOf(state)
     for (const { value } of reverse ? ids.entriesBefore(after === 0 ? Infinity : after) : ids.entries(after + 1))
       yield this.jobs.get(value)!
   }
@@ -125,7 +129,7 @@ export class JobTable {
 
   /** Like {@link inState}, but leaves out most jobs that entered the state after the time of day `enteredBy`. */
   *oldInState(state: JobState, after: number, group: string, enteredBy: number): Generator<JobRecord, void, undefined> {
-    const ages = this.ages[state]
+    const { ages } = this.indexOf(state)
     for (const job of this.inState(state, after, false, group)) {
       yield job
       if (job.since <= enteredBy || !ages.isInOrder(job)) continue
@@ -151,18 +155,13 @@ export class JobTable {
     const before = this.jobs.set(id, job)
     const hasMoved = before?.position !== position || before.state !== state
     if (hasMoved || before.since !== job.since) {
-      if (before !== undefined) this.ages[before.state].delete(before)
-      this.ages[state].add(job)
-    }
-
-    if (hasMoved) {
-      if (before !== undefined) this.states[before.state].delete(before.position)
-      this.states[state].set(position, id)
+      if (before !== undefined) this.removeFromState(before)
+      this.addToState(job)
 
       if (before === undefined) this.groups.add(job)
-      else this.groups.move(before, job)
+      else if (hasMoved) this.groups.move(before, job)
+      this.groupRanks.onChange(before, job)
     }
-    if (hasMoved || before.since !== job.since) this.groupRanks.onChange(before, job)
 
     if (before !== undefined && before.due !== 0) this.dueIndexOf(before)?.delete(before.due, id)
     if (due !== 0) this.dueIndexOf(job)?.set(due, id, id)
@@ -176,11 +175,26 @@ export class JobTable {
   remove(job: JobRecord): void {
     this.jobs.delete(job.id)
     this.resultBytes -= resultBytesOf(job)
-    this.states[job.state].delete(job.position)
-    this.ages[job.state].delete(job)
+    this.removeFromState(job)
     this.groups.delete(job)
     this.groupRanks.onChange(job, undefined)
     this.failures.remove(job.id)
+  }
+
+  private indexOf(state: JobState): StateIndex {
+    return this.states.get(state)!
+  }
+
+  private addToState(job: JobRecord): void {
+    const { ids, ages } = this.indexOf(job.state)
+    ids.set(job.position, job.id)
+    ages.add(job)
+  }
+
+  private removeFromState(job: JobRecord): void {
+    const { ids, ages } = this.indexOf(job.state)
+    ids.delete(job.position)
+    ages.delete(job)
   }
 
   private dueIndexOf(job: JobRecord): NumberMap<number> | undefined {

@@ -77,10 +77,11 @@ function expiryOf({ state, since }: JobRecord, queue: QueueState): number {
   const count = jobs.count(state)
   if (state === 'failed') return count > settings.failedCount ? 0 : since + settings.failedAge
 
-  const isOverBudget = state === 'completed' && jobs.resultBytes > maxResultBytes(queue, executor.isOverQuota)
+  const { isOverQuota } = executor
+  const isOverBudget = state === 'completed' && jobs.resultBytes > maxResultBytes(queue, isOverQuota)
   if (isOverBudget && !queue.has('freshResultsStay')) return 0
 
   const expiry = isOverBudget || count > settings.completedCount ? 0 : since + settings.completedAge
   const isProtected = state === 'completed' && count <= minCompleted.count && expiry < since + minCompleted.age
-  return isProtected && !executor.isOverQuota ? since + minCompleted.age : expiry
+  return isProtected && !isOverQuota ? since + minCompleted.age : expiry
 }

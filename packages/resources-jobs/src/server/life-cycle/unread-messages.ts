@@ -28,7 +28,8 @@ export function closeMailbox(state: QueueState, job: JobRecord, isReplaced: bool
 /** Hands on or drops the messages of the jobs that have ended. It comes after a whole transaction, which may add a successor. */
 export function handOnUnread(state: QueueState, transitions: Successors, logEntry: DatedPosition): void {
   const { closing } = state.mailboxes
-  for (let job = closing.shift(); job !== undefined; job = closing.shift()) {
+  while (closing.length > 0) {
+    const job = closing.shift()!
     handOn(state, transitions, job, logEntry)
     dropUnread(state, job)
   }
