@@ -31,6 +31,7 @@ import {
 import type { Job, JobHandler, JobWorker, WorkerCloseOptions, WorkOptions } from '../job-types.ts'
 import { hasQueueRule } from '../revisions.ts'
 import { readAssignment, type WorkerAssignment } from './assignments.ts'
+import { AttemptMap } from './attempt-map.ts'
 import { Attempt, type AttemptHost } from './attempt.ts'
 import { releaseExitedWorkers } from './exited-workers.ts'
 import type { QueueConnection } from './queue-connection.ts'
@@ -70,15 +71,15 @@ export class Worker<T, R> implements JobWorker {
   private readonly host: AttemptHost
   private readonly lock: WorkerLock
   private readonly listeners: Listener[]
-  /** The worker's attempts by token. An attempt is removed once its outcome is reported, or its handler is abandoned. */
-  private readonly attempts = new Map<number, Attempt>()
+  /** The worker's attempts. An attempt is removed once its outcome is reported, or its handler is abandoned. */
+  private readonly attempts = new AttemptMap<Attempt>()
   /**
    * Attempts that cannot start yet: the worker's lock is not held, or all `concurrency` slots are in use. The latter happens
    * because a job completed by a transaction frees its slot in the cluster before its handler returns.
    */
-  private readonly waiting = new Set<Attempt>()
+  private readonly waiting = new AttemptMap<Attempt>()
   /** Attempts that use a `concurrency` slot. If a transaction may have completed the job, the timer abandons a hung handler. */
-  private readonly running = new Map<Attempt, Timer | undefined>()
+  private readonly running = new AttemptMap<Attempt, Timer | undefined>()
   /** Tokens of the attempts whose reports were rejected. Their handlers may have run, so they must not be given back. */
   private readonly unreported = new Set<number>()
   private hasWarnedOfUnconfirmed = false
@@ -210,8 +211,8 @@ export class Worker<T, R> implements JobWorker {
     const { path } = this.queue.context
     const stop = stopped.match(event)?.value
     const release = released.match(event)?.value
-    if (stop !== undefined) this.attempts.get(stop.token)?.stop(stop.stop)
-    else if (release !== undefined) this.handleRelease(this.attempts.get(release.token), release.state)
+    if (stop !== undefined) this.attempts.withToken(stop.token)?.stop(stop.stop)
+    else if (release !== undefined) this.handleRelease(this.attempts.withToken(release.token), release.state)
     else if (deletion.match(event) !== undefined) this.handleFailure(new ResourceDeletedError(path))
     else if (redacted.match(event) !== undefined)
       this.handleFailure(new ForbiddenError(`this client is not allowed to read '${path}'`))
@@ -221,18 +222,18 @@ export class Worker<T, R> implements JobWorker {
 
   /** @param due the time of day for which the job has waited, 0 if it has not, or undefined if that is unknown. */
   private accept(id: AttemptId, assignment: WorkerAssignment | undefined, due: number | undefined): void {
-    if (this.attempts.has(id.token) || this.unreported.has(id.token)) return
+    if (this.attempts.withToken(id.token) !== undefined || this.unreported.has(id.token)) return
 
     // Without a valid lock, the event may be stale. Discard its assignment, so that the worker checks with the cluster first.
     const attempt = new Attempt(this.host, id, this.lock.isHeld ? assignment : undefined, due)
-    this.attempts.set(id.token, attempt)
-    this.waiting.add(attempt)
+    this.attempts.set(attempt)
+    this.waiting.set(attempt)
     this.startWaiting()
   }
 
   /** Starts the waiting attempts that have a free slot. Gives attempts back to the queue if they can never start. */
   private startWaiting(): void {
-    for (const attempt of this.waiting) {
+    for (const attempt of this.waiting.keys()) {
       if (!this.isOpen || attempt.interruption !== undefined) this.giveBack(attempt)
       else if (this.running.size < this.places && this.lock.isHeld) {
         this.waiting.delete(attempt)
@@ -261,7 +262,7 @@ export class Worker<T, R> implements JobWorker {
 
     this.running.delete(attempt)
     if (attempt.assignment === undefined) this.giveBack(attempt)
-    else this.waiting.add(attempt)
+    else this.waiting.set(attempt)
     this.startWaiting()
   }
 
@@ -271,7 +272,7 @@ export class Worker<T, R> implements JobWorker {
     const hasTimeLeft = await attempt.untilDue()
 
     this.running.delete(attempt)
-    if (hasTimeLeft) this.waiting.add(attempt)
+    if (hasTimeLeft) this.waiting.set(attempt)
     else void this.report(attempt, attempt.giveBack())
     this.startWaiting()
   }
@@ -308,7 +309,7 @@ export class Worker<T, R> implements JobWorker {
       this.handleFailure(error)
     }
 
-    this.attempts.delete(attempt.token)
+    this.attempts.delete(attempt)
     this.checkClosing?.()
   }
 
@@ -318,7 +319,7 @@ export class Worker<T, R> implements JobWorker {
     this.hasWarnedOfUnconfirmed = true
 
     const { logger, path } = this.queue.context
-    const unconfirmed = [...this.attempts.values()].filter((attempt) => attempt.needsConfirmation)
+    const unconfirmed = [...this.attempts.keys()].filter((attempt) => attempt.needsConfirmation)
     const jobs = unconfirmed.length === 1 ? '1 finished job' : `${unconfirmed.length} finished jobs`
 
     logger.warn(
@@ -383,7 +384,7 @@ export class Worker<T, R> implements JobWorker {
     if (attempt.job === undefined || !this.leavePlace(attempt)) return
 
     attempt.abandon()
-    this.attempts.delete(attempt.token)
+    this.attempts.delete(attempt)
     this.abandoned += 1
 
     const consequence =
@@ -399,7 +400,7 @@ export class Worker<T, R> implements JobWorker {
 
   private onLockLost(): void {
     const reason = 'has been unable to reach the cluster for three quarters of its lockDuration'
-    for (const attempt of this.attempts.values())
+    for (const attempt of this.attempts.keys())
       if (!attempt.isReleased)
         attempt.interrupt(new LockLostError(`the worker running ${attempt.description} ${reason}`), 'stalled')
 
@@ -434,7 +435,7 @@ export class Worker<T, R> implements JobWorker {
 
   private async syncOnce(): Promise<void> {
     const { queue, client, name } = this
-    const known = [...this.attempts.values()]
+    const known = [...this.attempts.keys()]
     let held = await queue.submit(new ReadAttempts(name))
     const { sessionId } = client
 
@@ -451,7 +452,7 @@ export class Worker<T, R> implements JobWorker {
 
       // Give back jobs that were assigned before the cluster learned that abandoned handlers have reduced the capacity.
       if (this.running.size >= this.places && this.abandoned > maxAbandoned)
-        for (const attempt of this.waiting) this.giveBack(attempt)
+        for (const attempt of this.waiting.keys()) this.giveBack(attempt)
       held = await queue.submit(new ReadAttempts(name))
     }
 
@@ -472,11 +473,11 @@ export class Worker<T, R> implements JobWorker {
     const tokens = new Set(known.map(({ token }) => token))
     for (const one of held) {
       // A job whose event was missed. Its assignment is fetched first, so an attempt that has ended meanwhile does not run again.
-      if (!tokens.delete(one.token) && !this.attempts.has(one.token)) {
+      if (!tokens.delete(one.token) && this.attempts.withToken(one.token) === undefined) {
         cover('worker.missed-job')
         this.accept(one, undefined, undefined)
       }
-      this.attempts.get(one.token)?.stop(one.stop)
+      this.attempts.withToken(one.token)?.stop(one.stop)
     }
 
     for (const attempt of known) {
@@ -525,7 +526,7 @@ export class Worker<T, R> implements JobWorker {
     void this.close()
 
     // Cancel the timers that abandon hung handlers, because they would keep the process alive.
-    for (const timer of this.running.values()) timer?.cancel()
+    for (const attempt of this.running.keys()) this.running.get(attempt)?.cancel()
 
     this.interruptForDrain(
       this.client.isClosed ? 'the client is closed' : 'the client is draining, and its timeout is about to expire',
@@ -541,7 +542,7 @@ export class Worker<T, R> implements JobWorker {
 
     this.stage = 'interrupted'
     void this.queue.release(new StopWorker({ ...this.name, stage: 'interrupted' }))
-    for (const attempt of this.attempts.values()) attempt.interrupt(reason, 'stopped')
+    for (const attempt of this.attempts.keys()) attempt.interrupt(reason, 'stopped')
   }
 
   /** Closes the worker after a permanent error: the queue was deleted, or the client is closed or has lost its permission. */
