@@ -122,8 +122,8 @@ const countFields = { total: countField, completed: countField, failed: countFie
 
 export const childCountsField: FieldCodec<ChildCounts> = recordField<ChildCounts>(countFields)
 
-export function unfinishedOf(counts: ChildCounts): number {
-  return childEnds.reduce((left, end) => left - counts[end], counts.total)
+export function unfinishedOf({ total, completed, failed, cancelled, duplicate }: ChildCounts): number {
+  return total - completed - failed - cancelled - duplicate
 }
 
 /** The children of one parent. */

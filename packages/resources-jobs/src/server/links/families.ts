@@ -1,4 +1,4 @@
-import { countField, flagField, numberKey, NumberMap, recordField, versionedMapOf } from '@copycat/kit'
+import { countField, flagField, hashRecord, numberKey, NumberMap, recordField, versionedMapOf } from '@copycat/kit'
 import { hashNumber, hashText, mixHash, type SnapshotInstallation, type Snapshottable } from '@copycat/state-machine'
 import {
   type Horizon,
@@ -19,7 +19,7 @@ import type { JobRecord } from '../../formats/job-records.ts'
 import { openEntry, type Optional } from '../../formats/open-records.ts'
 import type { Child, ChildEnd, Family, Parentage } from '../../formats/workflow-records.ts'
 import type { QueueRule } from '../../revisions.ts'
-import { type HasTime, prefixOf, recordMap } from '../tables.ts'
+import { type HasTime, prefixOf } from '../tables.ts'
 import { ChildIndex } from './child-index.ts'
 
 /** Work on all children of one parent, which is done in slices. No job starts while there is any. */
@@ -85,7 +85,7 @@ export class Families {
   /** How many unfinished children a parent has in a group, keyed by the group and the parent. */
   private readonly memberships = versionedMapOf(membershipField)
   /** By the id of the parent. */
-  private readonly sweeps: NumberMap<Sweep> = recordMap(sweepField)
+  private readonly sweeps: NumberMap<Sweep> = new NumberMap(sweepField, { hash: hashRecord, bytes: () => 3 * recordBytes })
   readonly childIndex: ChildIndex = new ChildIndex()
   private readonly hasRule: (rule: QueueRule) => boolean
 
@@ -206,8 +206,8 @@ export class Families {
     if (parent === 0) return 0
 
     const parentage = this.parentages.get(id)!
-    const outcome = { group: '', state, error, output: state === 'completed' ? output : '' }
-    this.change(parentage, { ...this.childAt(parentage, id)!, ...outcome })
+    const child = this.childAt(parentage, id)!
+    this.change(parentage, { ...child, group: '', state, error, output: state === 'completed' ? output : '' })
     return parent
   }
 
@@ -259,14 +259,14 @@ export class Families {
   sweep(actions: SweepActions, hasTime: HasTime): void {
     while (this.isSweeping && hasTime()) {
       const { key: parent, value: sweep } = this.sweeps.ceiling()!
-      const [first] = this.childrenOf(parent, sweep.next)
-      if (first === undefined) {
+      const first = this.children.ceiling(parent, sweep.next)
+      if (first?.key !== parent) {
         this.sweeps.delete(parent)
         if (sweep.mends === true) actions.onMended(parent)
         continue
       }
 
-      const { index, child } = first
+      const { subkey: index, value: child } = first
       const hasFailed = child.state === 'failed'
       this.sweeps.set(parent, { ...sweep, next: index + 1 })
       if (hasFailed && sweep.mends === true) actions.catchUp(child.id)
