@@ -30,6 +30,8 @@ export type StepCall<V> =
 /** The steps whose functions store them, by a command that they pass to `AttemptSteps.submit`. */
 const storedByFunction: readonly StepKind[] = ['message', 'addChildren']
 
+const ignore = (): void => undefined
+
 /** Runs and stores the steps of one attempt, as its {@link StepReplay} decides. */
 export class AttemptSteps {
   readonly replay: StepReplay
@@ -96,7 +98,7 @@ export class AttemptSteps {
 
     const { asks } = this.replay.progress
     const result = this.execute(call)
-    this.running.set(name, Promise.allSettled([result]))
+    this.running.set(name, result.then(ignore, ignore))
     try {
       return await result
     } finally {
@@ -124,7 +126,7 @@ export class AttemptSteps {
 
   /** Waits until a call has settled. @throws (rejects) the interruption, so that no handler hangs on an unreachable cluster. */
   async whenAnswered(answer: Promise<unknown>): Promise<void> {
-    await this.store.untilInterrupted(Promise.allSettled([answer]))
+    await this.store.untilInterrupted(answer.then(ignore, ignore))
     if (this.owner.interruption !== undefined) throw this.owner.interruption
   }
 

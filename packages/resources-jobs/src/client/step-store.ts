@@ -47,7 +47,9 @@ export class StepStore {
   }
 
   delayReportUntil(done: Promise<unknown>): void {
-    this.saving = Promise.allSettled([this.saving, done]).then(() => undefined)
+    const earlier = this.saving
+    const awaitEarlier = (): unknown => earlier
+    this.saving = done.then(awaitEarlier, awaitEarlier)
   }
 
   /** Waits for a promise that never rejects, but only until the attempt is interrupted. It then returns undefined. */
@@ -56,7 +58,10 @@ export class StepStore {
       if (this.owner.interruption !== undefined) return resolve(undefined)
 
       this.waits.add(resolve)
-      void done.finally(() => this.waits.delete(resolve)).then(resolve)
+      void done.then((value) => {
+        this.waits.delete(resolve)
+        resolve(value)
+      })
     })
   }
 
@@ -137,7 +142,9 @@ export class StepStore {
     const { seenCount, believesLast } = count
     const now = this.queue.client.monotonic()
     const tried = (name: string): TriedStep => ({ name, duration: Math.round(now - (this.started.get(name)?.at ?? now)) })
-    const ended = steps.map((step) => ({ ...step, ...tried(step.name), kind: this.started.get(step.name)?.kind ?? 'step' }))
+    const ended = steps.map(({ name, value, next }) => {
+      return { name, value, next, duration: tried(name).duration, kind: this.started.get(name)?.kind ?? 'step' }
+    })
 
     return new RecordSteps({ id, token, steps: ended, failed: failed.map(tried), seenCount, believesLast, ...effects })
   }

@@ -133,8 +133,8 @@ export function openInput<First extends object, Added = object>(
 
   const earlyFields: OpenInput<Input>['earlyFields'] = (input, revision) =>
     fields
+      .filter(([name, { rule }]) => !hasQueueRule(revision, rule) && input[name as keyof Input] !== undefined)
       .map(([name, { rule }]) => ({ name: name as keyof Input & string, rule }))
-      .filter(({ name, rule }) => input[name] !== undefined && !hasQueueRule(revision, rule))
 
   return {
     write: (out, record) => writeRecord(out, first, record, encodeAdded(codecs, record)),
