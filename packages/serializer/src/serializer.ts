@@ -156,12 +156,12 @@ export class Serializer {
    * @experimental
    */
   encodeAsText(value: unknown, isLenient: boolean = false): string {
-    const method = isLenient ? 'encodeLenient' : 'encode'
     // A subclass may change the bytes, for example to encrypt them.
-    if (this[method] !== Serializer.prototype[method]) return latin1FromBytes(this[method](value))
+    if (isLenient && this.encodeLenient !== Serializer.prototype.encodeLenient) return latin1FromBytes(this.encodeLenient(value))
+    if (!isLenient && this.encode !== Serializer.prototype.encode) return latin1FromBytes(this.encode(value))
 
     try {
-      return latin1FromBytes(this.#writer[method](value, true))
+      return latin1FromBytes(isLenient ? this.#writer.encodeLenient(value, true) : this.#writer.encode(value, true))
     } catch (error) {
       throw asSerializationError(error)
     }
