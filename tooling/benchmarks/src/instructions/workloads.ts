@@ -66,7 +66,8 @@ export const workloads: Readonly<Record<string, Workload>> = {
   job: { operations: 1, warmUpCalls: 2_500, countedCalls: 500, open: (client) => openQueue(client, () => 1, 1) },
   jobs: {
     operations: 64,
-    warmUpCalls: 150,
+    // The retention begins to remove jobs after 10,000, and V8 then compiles much of the queue again.
+    warmUpCalls: 240,
     countedCalls: 30,
     async open(client) {
       const run = await openQueue(client, () => 1, 64)
