@@ -1,4 +1,4 @@
-import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
+import { putSafeInteger, putUint32, readSafeInteger } from '@copycat/buffer/internal'
 import { ProtocolError } from './errors.ts'
 import { isRecord, recordEnd, recordSequence, recordSession } from './record.ts'
 
@@ -25,10 +25,9 @@ export const commandFrameHeaderBytes = 20
  */
 export function encodeCommandFrameHeader(frame: CommandFrame): Uint8Array {
   const bytes = new Uint8Array(commandFrameHeaderBytes)
-  const view = new DataView(bytes.buffer)
-  writeSafeInteger(view, 0, frame.session)
-  writeSafeInteger(view, 8, frame.firstSequence)
-  view.setUint32(16, frame.count, true)
+  putSafeInteger(bytes, 0, frame.session)
+  putSafeInteger(bytes, 8, frame.firstSequence)
+  putUint32(bytes, 16, frame.count)
   return bytes
 }
 

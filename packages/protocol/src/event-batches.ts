@@ -1,4 +1,4 @@
-import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
+import { putSafeInteger, putUint32, takeSafeInteger, takeUint32 } from '@copycat/buffer/internal'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import { ProtocolError } from './errors.ts'
 
@@ -48,19 +48,18 @@ function eventBatchBytes({ events }: EventBatch): number {
  */
 export function encodeEvents({ session, binding, batches }: EventsMessage): Uint8Array {
   const bytes = new Uint8Array(batches.reduce((sum, batch) => sum + eventBatchBytes(batch), messageHeaderBytes))
-  const view = new DataView(bytes.buffer)
-  writeSafeInteger(view, 0, session)
-  view.setUint32(8, binding, true)
+  putSafeInteger(bytes, 0, session)
+  putUint32(bytes, 8, binding)
 
   let offset = messageHeaderBytes
   for (const { index, previousIndex, events } of batches) {
-    writeSafeInteger(view, offset, index)
-    writeSafeInteger(view, offset + 8, previousIndex)
-    view.setUint32(offset + 16, events.length, true)
+    putSafeInteger(bytes, offset, index)
+    putSafeInteger(bytes, offset + 8, previousIndex)
+    putUint32(bytes, offset + 16, events.length)
     offset += batchHeaderBytes
 
     for (const event of events) {
-      view.setUint32(offset, event.length, true)
+      putUint32(bytes, offset, event.length)
       bytes.set(event, offset + 4)
       offset += 4 + event.length
     }
@@ -74,7 +73,7 @@ export function encodeEvents({ session, binding, batches }: EventsMessage): Uint
  * @experimental
  */
 export function eventsSession(bytes: Uint8Array): SessionId {
-  return bytes.length < messageHeaderBytes ? 0 : readSafeInteger(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0)
+  return bytes.length < messageHeaderBytes ? 0 : takeSafeInteger(bytes, 0)
 }
 
 /**
@@ -84,21 +83,20 @@ export function eventsSession(bytes: Uint8Array): SessionId {
  * @experimental
  */
 export function decodeEvents(bytes: Uint8Array): EventsMessage {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   if (bytes.length < messageHeaderBytes) throw new ProtocolError('an event message is truncated')
 
   const batches: EventBatch[] = []
   for (let offset = messageHeaderBytes; offset < bytes.length;) {
     if (offset + batchHeaderBytes > bytes.length) throw new ProtocolError('a batch of events is truncated')
 
-    const index = readSafeInteger(view, offset)
-    const previousIndex = readSafeInteger(view, offset + 8)
-    const count = view.getUint32(offset + 16, true)
+    const index = takeSafeInteger(bytes, offset)
+    const previousIndex = takeSafeInteger(bytes, offset + 8)
+    const count = takeUint32(bytes, offset + 16)
     offset += batchHeaderBytes
 
     const events: Uint8Array[] = []
     while (events.length < count) {
-      const end = offset + 4 > bytes.length ? Infinity : offset + 4 + view.getUint32(offset, true)
+      const end = offset + 4 > bytes.length ? Infinity : offset + 4 + takeUint32(bytes, offset)
       if (end > bytes.length) throw new ProtocolError('an event is truncated')
       events.push(bytes.subarray(offset + 4, end))
       offset = end
@@ -107,5 +105,5 @@ export function decodeEvents(bytes: Uint8Array): EventsMessage {
     batches.push({ index, previousIndex, events })
   }
 
-  return { session: readSafeInteger(view, 0), binding: view.getUint32(8, true), batches }
+  return { session: takeSafeInteger(bytes, 0), binding: takeUint32(bytes, 8), batches }
 }

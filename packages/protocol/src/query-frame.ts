@@ -1,4 +1,4 @@
-import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
+import { putSafeInteger, putUint32, readSafeInteger } from '@copycat/buffer/internal'
 import { type Consistency, consistencyFromByte, consistencyToByte } from './consistency.ts'
 import { ProtocolError } from './errors.ts'
 
@@ -41,13 +41,12 @@ const stalenessUnlimited = 0xffff_ffff
  */
 export function encodeQueryFrameHeader(frame: QueryFrame): Uint8Array {
   const bytes = new Uint8Array(queryFrameHeaderBytes)
-  const view = new DataView(bytes.buffer)
-  writeSafeInteger(view, 0, frame.session)
-  writeSafeInteger(view, 8, frame.index)
-  writeSafeInteger(view, 16, frame.sequence)
-  view.setUint8(24, consistencyToByte(frame.consistency))
-  view.setUint32(25, stalenessToWire(frame.maxStaleness), true)
-  view.setUint32(29, frame.count, true)
+  putSafeInteger(bytes, 0, frame.session)
+  putSafeInteger(bytes, 8, frame.index)
+  putSafeInteger(bytes, 16, frame.sequence)
+  bytes[24] = consistencyToByte(frame.consistency)
+  putUint32(bytes, 25, stalenessToWire(frame.maxStaleness))
+  putUint32(bytes, 29, frame.count)
   return bytes
 }
 

@@ -1,5 +1,5 @@
 import { HeapBuffer } from '@copycat/buffer'
-import { readSafeInteger } from '@copycat/buffer/internal'
+import { takeSafeInteger } from '@copycat/buffer/internal'
 import type { LogIndex, MemberId, SessionId } from '@copycat/utils'
 import { decodeWhole } from './decode-whole.ts'
 import { ProtocolError } from './errors.ts'
@@ -220,7 +220,7 @@ export function decodeKeepAliveResponse(bytes: Uint8Array): KeepAliveResponse {
  */
 export function requestSession(bytes: Uint8Array): SessionId {
   if (bytes.length < 8) throw new ProtocolError('a request is truncated')
-  return readSafeInteger(new DataView(bytes.buffer, bytes.byteOffset, 8), 0)
+  return takeSafeInteger(bytes, 0)
 }
 
 /**

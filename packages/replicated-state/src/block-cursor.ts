@@ -5,6 +5,8 @@ import type { Block } from '@copycat/raft-types'
 /** The position in a partly applied block at which the next turn of the event loop continues. */
 export interface BlockCursor {
   readonly block: Block
+  /** A view of the block's body. */
+  readonly view: DataView
   /** How many entries of the block are applied. */
   readonly entry: number
   /** The offset of the next entry in the body of the block. */
@@ -13,14 +15,11 @@ export interface BlockCursor {
 
 /** Finds the entry with this index in its block. */
 export function createCursor(block: Block, index: LogIndex): BlockCursor {
-  const view = createView(block)
+  const { body } = block
+  const view = new DataView(body.buffer, body.byteOffset, body.length)
   const entry = index - block.firstIndex
 
   let offset = 0
   for (let before = 0; before < entry; before++) offset = recordEnd(view, offset)
-  return { block, entry, offset }
-}
-
-export function createView({ body }: Block): DataView {
-  return new DataView(body.buffer, body.byteOffset, body.length)
+  return { block, view, entry, offset }
 }

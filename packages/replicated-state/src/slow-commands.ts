@@ -5,7 +5,7 @@ import type { ClockOffset, RuntimeInspection } from '@copycat/state-machine/runt
 import type { Channel, Context, Logger, LogIndex, MemberId } from '@copycat/utils'
 import { raftChannel } from '@copycat/utils/internal'
 import type { SliceMeasurement } from '@copycat/utils/internal'
-import { type BlockCursor, createView } from './block-cursor.ts'
+import type { BlockCursor } from './block-cursor.ts'
 import { CpuMeter } from './cpu-meter.ts'
 import type { ReplicatedStateEvent } from './diagnostics.ts'
 import type { SessionRegistry } from './sessions/session-registry.ts'
@@ -116,13 +116,12 @@ export class SlowCommands {
 
 /** Builds the report for a slow run of commands. The cursor points to the last command of that run. */
 export function describeSlowCommand(
-  { block, entry, offset }: BlockCursor,
+  { block, view, entry, offset }: BlockCursor,
   { operations: commands, millis }: SliceMeasurement,
   runtime: RuntimeInspection,
   { sessions, clockOffset }: { readonly sessions: SessionRegistry; readonly clockOffset: ClockOffset },
 ): SlowCommand {
   const { body, firstIndex, time } = block
-  const view = createView(block)
   const operation = runtime.describe(body, payloadStart(body, offset), recordEnd(view, offset))
   const session = recordSession(view, offset)
   const origin = sessions.get(session)?.origin

@@ -1,3 +1,4 @@
+import { takeUint32 } from '@copycat/buffer/internal'
 import { commandFrameHeaderBytes, queryFrameHeaderBytes } from '@copycat/protocol/wire'
 
 /**
@@ -8,6 +9,6 @@ export function operationCountOf(frame: 'commands' | 'queries', bytes: Uint8Arra
   const end = frame === 'commands' ? commandFrameHeaderBytes : queryFrameHeaderBytes
   if (bytes.length < end) return 0
 
-  const claimedCount = new DataView(bytes.buffer, bytes.byteOffset).getUint32(end - 4, true)
+  const claimedCount = takeUint32(bytes, end - 4)
   return Math.min(bytes.length, claimedCount)
 }

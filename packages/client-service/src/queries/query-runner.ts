@@ -1,3 +1,4 @@
+import { takeUint32 } from '@copycat/buffer/internal'
 import { ApplicationError, Consistency } from '@copycat/protocol'
 import {
   encodeFailure,
@@ -109,14 +110,13 @@ export class QueryRunner {
   answer(bytes: Uint8Array, frame: QueryFrame, caller: Caller): readonly Uint8Array[] | undefined {
     try {
       const session = this.state.sessions.live(frame.session)
-      const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
       const writer = new ResultsWriter(64 + Math.ceil(this.resultBytes * frame.count))
 
       this.turn.begin()
       let offset = queryFrameHeaderBytes
       for (let query = 0; query < frame.count; query++) {
         const start = offset + 4
-        offset = start + view.getUint32(offset, true)
+        offset = start + takeUint32(bytes, offset)
         const result = this.run(bytes, start, offset, frame.session, caller)
 
         // Stop when the answer is full or the turn is over. The client sends the remaining queries again.

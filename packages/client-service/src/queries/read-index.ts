@@ -1,4 +1,4 @@
-import { readSafeInteger, writeSafeInteger } from '@copycat/buffer/internal'
+import { putSafeInteger, takeSafeInteger } from '@copycat/buffer/internal'
 import { ProtocolError } from '@copycat/protocol'
 import type { LogIndex, Term } from '@copycat/utils'
 
@@ -22,7 +22,7 @@ export function decodeReadIndexRequest(bytes: Uint8Array): Term | undefined {
 /** The leader's answer to a follower that asked for a read index: u64. */
 export function encodeReadIndex(index: LogIndex): Uint8Array {
   const bytes = new Uint8Array(8)
-  writeSafeInteger(new DataView(bytes.buffer), 0, index)
+  putSafeInteger(bytes, 0, index)
   return bytes
 }
 
@@ -32,5 +32,5 @@ export function encodeReadIndex(index: LogIndex): Uint8Array {
  */
 export function decodeReadIndex(bytes: Uint8Array): LogIndex {
   if (bytes.length !== 8) throw new ProtocolError('a read index is malformed')
-  return readSafeInteger(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0)
+  return takeSafeInteger(bytes, 0)
 }

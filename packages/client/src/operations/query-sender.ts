@@ -1,4 +1,5 @@
 import type { BufferOutput } from '@copycat/buffer'
+import { putUint32 } from '@copycat/buffer/internal'
 import { Consistency, OverloadedError } from '@copycat/protocol'
 import {
   decodeResults,
@@ -195,8 +196,7 @@ export class QuerySender extends Sender<QueryFrame> {
   /** Writes the length of each query before it. */
   private finish(frame: QueryFrame): void {
     const content = frame.content()
-    const view = new DataView(content.buffer, content.byteOffset, content.length)
-    for (const { start, end } of frame.operations) view.setUint32(start, end - start - 4, true)
+    for (const { start, end } of frame.operations) putUint32(content, start, end - start - 4)
   }
 
   /** Sends the queries of the frame that somebody still waits for. */

@@ -1,8 +1,8 @@
-import { MalformedBytesError } from '@copycat/buffer'
+import { putSafeInteger, putUint32, takeSafeInteger, takeUint32 } from '@copycat/buffer/internal'
 import type { AppendEntriesRequest, InstallSnapshotRequest, RaftMessage } from '@copycat/consensus'
 import { ProtocolError } from '@copycat/protocol'
 import type { Block, BlockKind } from '@copycat/raft-types'
-import { ConfigurationError, InvariantError } from '@copycat/utils'
+import { ConfigurationError } from '@copycat/utils'
 import { decodeAckReport, encodeAckReport } from './ack-report.ts'
 import { ServerMessageType } from './server-message-type.ts'
 
@@ -46,8 +46,6 @@ export function checkFitsMessages(maxEntrySize: number, maxMessageBytes: number 
 }
 
 const kinds: readonly BlockKind[] = ['commands', 'noop', 'configuration', 'session', 'tick', 'control']
-
-const twoTo32 = 0x1_0000_0000
 
 /** Bytes of an AppendEntriesRequest before its block headers. */
 const appendHeaderBytes = 43
@@ -197,7 +195,8 @@ function encodeFixed(type: number, fields: readonly number[]): EncodedMessage {
 
 function encodeAppendEntries(message: FilledAppendEntries): EncodedMessage {
   const { blocks } = message
-  const header = new Uint8Array(appendHeaderBytes + blocks.length * blockHeaderBytes)
+  // V8 keeps arrays of up to 64 bytes on its heap, so two of them cost much less than one that holds both headers.
+  const header = new Uint8Array(appendHeaderBytes)
   putSafeInteger(header, 0, message.term)
   putSafeInteger(header, 8, message.prevLogIndex)
   putSafeInteger(header, 16, message.prevLogTerm)
@@ -206,17 +205,19 @@ function encodeAppendEntries(message: FilledAppendEntries): EncodedMessage {
   header[40] = Number(message.respond)
   header[41] = blocks.length
   header[42] = blocks.length >>> 8
+  if (blocks.length === 0) return { type: ServerMessageType.appendEntriesRequest, parts: [header] }
 
-  const parts: Uint8Array[] = [header]
-  let offset = appendHeaderBytes
+  const blockHeaders = new Uint8Array(blocks.length * blockHeaderBytes)
+  const parts: Uint8Array[] = [header, blockHeaders]
+  let offset = 0
   for (const block of blocks) {
-    header[offset] = kinds.indexOf(block.kind)
-    putSafeInteger(header, offset + 1, block.firstIndex)
-    putUint32(header, offset + 9, block.count)
-    putSafeInteger(header, offset + 13, block.term)
-    putSafeInteger(header, offset + 21, block.time)
-    putUint32(header, offset + 29, block.body.length)
-    putUint32(header, offset + 33, block.bodyCrc)
+    blockHeaders[offset] = kinds.indexOf(block.kind)
+    putSafeInteger(blockHeaders, offset + 1, block.firstIndex)
+    putUint32(blockHeaders, offset + 9, block.count)
+    putSafeInteger(blockHeaders, offset + 13, block.term)
+    putSafeInteger(blockHeaders, offset + 21, block.time)
+    putUint32(blockHeaders, offset + 29, block.body.length)
+    putUint32(blockHeaders, offset + 33, block.bodyCrc)
     if (block.body.length > 0) parts.push(block.body)
     offset += blockHeaderBytes
   }
@@ -288,32 +289,4 @@ function decodeInstallSnapshot(bytes: Uint8Array): FilledInstallSnapshot {
     round: field(5),
     chunk,
   }
-}
-
-// Writes byte by byte. A `DataView` would cost more than the rest of a small message, and make V8 move the array off its heap.
-
-function putSafeInteger(bytes: Uint8Array, offset: number, value: number): void {
-  // The lazy message of `assert` would cost a closure for each field.
-  if (!Number.isSafeInteger(value) || value < 0) throw new InvariantError(`${value} is not a non-negative safe integer`)
-
-  putUint32(bytes, offset, value)
-  putUint32(bytes, offset + 4, Math.floor(value / twoTo32))
-}
-
-function putUint32(bytes: Uint8Array, offset: number, value: number): void {
-  bytes[offset] = value
-  bytes[offset + 1] = value >>> 8
-  bytes[offset + 2] = value >>> 16
-  bytes[offset + 3] = value >>> 24
-}
-
-/** @throws {MalformedBytesError} when the number is above 2^53 - 1. */
-function takeSafeInteger(bytes: Uint8Array, offset: number): number {
-  const high = takeUint32(bytes, offset + 4)
-  if (high > 0x1f_ffff) throw new MalformedBytesError(`integer at ${offset} is beyond 2^53 - 1`)
-  return high * twoTo32 + takeUint32(bytes, offset)
-}
-
-function takeUint32(bytes: Uint8Array, offset: number): number {
-  return (bytes[offset]! | (bytes[offset + 1]! << 8) | (bytes[offset + 2]! << 16) | (bytes[offset + 3]! << 24)) >>> 0
 }
