@@ -38,6 +38,14 @@ export function withoutAsyncContext<R>(run: () => R): R {
   return emptyScope === undefined ? run() : runIn(emptyScope, run)
 }
 
+/**
+ * Like {@link withoutAsyncContext} at half the cost, for a function such as `setImmediate`, which runs no other code and so
+ * cannot write to the shared scope.
+ */
+export function scheduleWithoutAsyncContext<R>(schedule: () => R): R {
+  return emptyScope === undefined ? schedule() : emptyScope.runInAsyncScope(schedule)
+}
+
 /** Returns a function that calls `callback` in the async context of this moment. It keeps that context alive. */
 export function bindAsyncContext<A extends unknown[], R>(callback: (...values: A) => R): (...values: A) => R {
   if (hooks === undefined) return callback

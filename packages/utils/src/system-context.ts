@@ -1,5 +1,5 @@
 import { linuxProcesses } from '#linux-processes'
-import { withoutAsyncContext } from './async-context.ts'
+import { scheduleWithoutAsyncContext } from './async-context.ts'
 import { checksumTable } from './checksum.ts'
 import type { Channel, Context, LocalProcesses, Random, Timer } from './context.ts'
 import { type Logger, loggerOf, type LoggerTarget, warningLogger } from './logger.ts'
@@ -105,7 +105,7 @@ export class SystemContext implements Context {
       if (this.timers.monotonic() < at) rearmed = this.timer(at, callback)
       else this.run(callback)
     }
-    const handle = withoutAsyncContext(() => setTimeout(fire, delay))
+    const handle = scheduleWithoutAsyncContext(() => setTimeout(fire, delay))
     let rearmed: Timer | undefined
 
     return {
@@ -119,12 +119,12 @@ export class SystemContext implements Context {
   nextTurn(callback: () => void): void {
     const { setImmediate, setTimeout } = this.timers
     const run = (): void => this.run(callback)
-    withoutAsyncContext(() => (typeof setImmediate === 'function' ? setImmediate(run) : setTimeout(run, 0)))
+    scheduleWithoutAsyncContext(() => (typeof setImmediate === 'function' ? setImmediate(run) : setTimeout(run, 0)))
   }
 
   execute(callback: () => void): void {
     // Use a promise instead of `queueMicrotask`, which Jest's fake timers also replace.
-    void Promise.resolve().then(() => this.run(callback))
+    void resolved.then(() => this.run(callback))
   }
 
   checksum(bytes: Uint8Array, seed = 0): number {
@@ -143,6 +143,8 @@ export class SystemContext implements Context {
     }
   }
 }
+
+const resolved = /* @__PURE__ */ Promise.resolve()
 
 const systemRandom: Random = {
   float: () => Math.random(),
