@@ -34,7 +34,7 @@ export class WriteQueue {
   private readonly contents: LogContents
   private readonly writer: SegmentWriter
   private readonly onFailed: (error: StorageFailedError) => void
-  private readonly operations: WriteOperation[] = []
+  private operations: WriteOperation[] = []
   /** The callers that wait for the next sync. A sync that is running already may not cover their writes. */
   private callbacks: SyncCallback[] = []
   private isSyncing = false
@@ -103,6 +103,13 @@ export class WriteQueue {
   private run(): void {
     if (this.blocker !== undefined) return
 
+    if (this.operations.length > 0) this.write()
+    if (this.failure !== undefined) this.failAll()
+    else this.startSync()
+  }
+
+  /** Carries out the operations up to the first that must wait. */
+  private write(): void {
     let finished = 0
     try {
       while (this.failure === undefined && this.blocker === undefined && finished < this.operations.length) {
@@ -115,9 +122,8 @@ export class WriteQueue {
       this.fail(error)
     }
 
-    for (const operation of this.operations.splice(0, finished)) this.unwrittenBytes -= bytesOf(operation)
-    if (this.failure !== undefined) this.failAll()
-    else this.startSync()
+    for (let position = 0; position < finished; position++) this.unwrittenBytes -= bytesOf(this.operations[position]!)
+    this.operations = finished === this.operations.length ? [] : this.operations.slice(finished)
   }
 
   /** @returns false when the operation must stay in the queue: it needs a sync or a new segment first. */

@@ -50,6 +50,8 @@ export async function withFormerReserve<T>(fileSystem: FileSystem, directory: st
  * snapshot that lets it compact its log.
  */
 export class DiskReserve {
+  /** Bytes that must be written to refill the reserve completely. */
+  missingBytes = 0
   /** Bytes of disk space that deleting a full reserve frees. */
   private readonly size: number
   private readonly fileSystem: FileSystem
@@ -64,18 +66,12 @@ export class DiskReserve {
     this.directory = directory
     this.size = size
     this.name = context.random('reserve').bytes(8).toHex()
+    this.countMissing()
   }
 
   /** Bytes of disk space that {@link release} would free now. */
   get bytes(): number {
     return [...this.held].reduce((sum, [part, bytes]) => (part < lockParts ? sum : sum + bytes), 0)
-  }
-
-  /** Bytes that must be written to refill the reserve completely. */
-  get missingBytes(): number {
-    let bytes = 0
-    for (let part = 0; part < parts; part++) bytes += Math.max(0, this.sizeOfPart(part) - (this.held.get(part) ?? 0))
-    return bytes
   }
 
   get isWhole(): boolean {
@@ -95,7 +91,7 @@ export class DiskReserve {
       if (part < parts && !this.held.has(part) && bytes <= this.sizeOfPart(part)) {
         // eslint-disable-next-line no-restricted-syntax -- After a power cut, the next process adopts the file under either name.
         await this.fileSystem.rename(path, this.pathOf(part))
-        this.held.set(part, bytes)
+        this.record(part, bytes)
       } else await this.fileSystem.unlink(path)
     }
   }
@@ -128,8 +124,21 @@ export class DiskReserve {
   async release(): Promise<void> {
     for (const part of [...this.held.keys()].filter((held) => held >= lockParts)) {
       await this.fileSystem.unlink(this.pathOf(part))
-      this.held.delete(part)
+      this.record(part, undefined)
     }
+  }
+
+  /** @param bytes undefined if the file is gone. */
+  private record(part: number, bytes: number | undefined): void {
+    if (bytes === undefined) this.held.delete(part)
+    else this.held.set(part, bytes)
+
+    this.countMissing()
+  }
+
+  private countMissing(): void {
+    this.missingBytes = 0
+    for (let part = 0; part < parts; part++) this.missingBytes += Math.max(0, this.sizeOfPart(part) - (this.held.get(part) ?? 0))
   }
 
   private sizeOfPart(part: number): number {
@@ -157,7 +166,7 @@ export class DiskReserve {
         await file.sync()
       } finally {
         // If the disk ran full, keep the part that did fit.
-        this.held.set(part, await file.size())
+        this.record(part, await file.size())
         await file.close()
       }
       return true
