@@ -1,6 +1,6 @@
 import type { BufferOutput } from '@copycat/buffer'
 import { OpaqueReader } from '@copycat/protocol/codecs'
-import { hashNumber, hashText, mixHash } from '@copycat/state-machine'
+import { hashNumber, hashText, memoryOf, mixHash } from '@copycat/state-machine'
 import { createEncode } from '@copycat/state-machine/internal'
 import type { LogIndex, SessionId } from '@copycat/utils'
 import type { Expiry } from './expiry-index.ts'
@@ -102,4 +102,11 @@ export function hashEntry(entry: Entry): number {
 
   for (const claim of standby) hash = mixHash(hash, mixHash(hashNumber(claim.owner), hashNumber(claim.due ?? 0)))
   return hash
+}
+
+const emptyEntryBytes = /* @__PURE__ */ memoryOf({ value: '', version: 0, ordinal: 0, owner: 0 } satisfies Entry)
+
+/** Each write asks twice, so the usual entry is spared the walk over its fields. */
+export function memoryOfEntry(entry: Entry): number {
+  return entry.due === undefined && entry.standby === undefined ? emptyEntryBytes + entry.value.length : memoryOf(entry)
 }

@@ -49,7 +49,7 @@ export function formatAddress({ host, port }: { readonly host: string; readonly 
 
 /** Whether two addresses have the same host and port. Case doesn't matter, and names are not resolved. */
 export function isSameAddress(a: Pick<Member, 'host' | 'port'>, b: Pick<Member, 'host' | 'port'> | undefined): boolean {
-  return b !== undefined && a.port === b.port && a.host.toLowerCase() === b.host.toLowerCase()
+  return b !== undefined && a.port === b.port && (a.host === b.host || a.host.toLowerCase() === b.host.toLowerCase())
 }
 
 function splitAddress(text: string): { host: string; port: number } {
