@@ -2,7 +2,6 @@ import type { FunctionCost } from './callgrind-file.ts'
 
 /** Where the instructions of a run went. A function is charged with the built-in and native code that it calls. */
 export interface Breakdown {
-  readonly total: number
   /** Copycat and the workload, with Node.js and its garbage collector. */
   readonly product: number
   /** The simulated network, disk and clock. */
@@ -20,6 +19,9 @@ const microtaskLoop = /RunMicrotasks/
 const exit = /ReallyExit/
 
 const isAddress = (name: string): boolean => name.startsWith('0x')
+
+/** Drops the namespaces and the parameters from the name of a function in C++. */
+const shortName = (name: string): string => /(\w+)[(<]/.exec(name)?.[1] ?? name
 
 /** @param functionAt names the JavaScript function at an address. */
 export function breakDown(
@@ -47,9 +49,9 @@ export function breakDown(
 
       if (exit.test(callee)) total -= count
       else if (compilerCode.test(callee)) compiler += count
-      else charge(`${name} > ${/\w+(?=[(<][^)]*,|$)/.exec(callee.replace('(anonymous namespace)', ''))?.[0] ?? callee}`, count)
+      else charge(`${name} > ${shortName(callee)}`, count)
     }
   }
 
-  return { total, product: total - simulation - compiler, simulation, compiler, functions }
+  return { product: total - simulation - compiler, simulation, compiler, functions }
 }
