@@ -1,12 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { MalformedBytesError } from '../src/errors.ts'
 import { putSafeInteger, takeSafeInteger } from '../src/little-endian.ts'
 
-it('writes and reads the same bytes as a 64-bit integer of a DataView', () => {
+it('writes and reads the same bytes as a 64-bit integer of a DataView', async () => {
   const values = fc.oneof(fc.maxSafeNat(), fc.constantFrom(2 ** 31, 2 ** 32 - 1, 2 ** 32))
 
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.nat(8), (value, at) => {
       const bytes = new Uint8Array(16).fill(0xff)
       const expected = bytes.slice()

@@ -22,7 +22,8 @@ export class CodeMap {
     const [, name, url, line, column] = /^JS:\W*(.*?) ?((?:file|node):.*):(\d+):(\d+)$/.exec(label ?? '') ?? []
     if (url === undefined) return label
 
-    return `${name || '(anonymous)'} ${this.sourceOf(url, Number(line), Number(column)).replace(/^.*\/(?=packages|tooling)/, '')}`
+    const source = this.sourceOf(url, Number(line), Number(column)).replace(/^.*\/(?=packages\/|tooling\/)/, '')
+    return `${name === '' ? '(anonymous)' : name} ${source}`
   }
 
   private sourceOf(url: string, line: number, column: number): string {
