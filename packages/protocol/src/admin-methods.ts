@@ -272,7 +272,7 @@ export interface MemberReport {
   readonly snapshotIndex: LogIndex
   /** The size of the member's log and snapshots on disk, in bytes. */
   readonly bytesOnDisk: number
-  /** Memory usage and quota of the replicated state. Absent while the member starts, or if the state's memory is not limited. */
+  /** Memory usage and quota of the replicated state. Absent until a starting member has a leader, or if it is not limited. */
   readonly memory?: MemoryStatus | undefined
   readonly sessions: number
   readonly limits: ClusterLimits

@@ -31,7 +31,7 @@ export interface ServerStatus {
   readonly mayVote: boolean
   /** The bytes of the log, including preallocated space, and of the snapshots. */
   readonly bytesOnDisk: number
-  /** Memory usage and quota of the replicated state. Absent while the server starts, or if the state's memory is not limited. */
+  /** Memory usage and quota of the replicated state. Absent until a starting server has a leader, or if it is not limited. */
   readonly memory?: MemoryStatus | undefined
   /** The fatal error that stopped the server, if any. */
   readonly failure: Error | undefined

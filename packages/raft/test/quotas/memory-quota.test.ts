@@ -1,9 +1,9 @@
-import type { RaftClient } from '@copycat/client'
+import { AdminClient, type RaftClient } from '@copycat/client'
 import { Command, Query } from '@copycat/protocol'
 import { type Executor, StateMachine } from '@copycat/state-machine'
 import { MemoryFileSystem } from '@copycat/storage'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { Cluster } from '../cluster.ts'
+import { Cluster, memoryDisks } from '../cluster.ts'
 
 /** Adds a note for each character, which takes about 100 times as much memory. */
 class Note extends Command {
@@ -50,6 +50,25 @@ async function fill(client: RaftClient): Promise<unknown> {
     return error
   }
 }
+
+it('a member that has restarted reports no memory until it has a leader, because it has not applied its log', async () => {
+  const cluster = new Cluster(memoryDisks(3), () => new Notes())
+  onTestFinished(() => cluster.close())
+  await cluster.openAll()
+  const client = await cluster.client()
+  await client.submit(new Note())
+  await cluster.closeServers()
+
+  const first = cluster.open(1)
+  await cluster.time.sleep(3_000)
+  await using admin = new AdminClient({ members: cluster.members, transport: cluster.transport(), context: cluster.time.context })
+  const [alone] = await admin.reports()
+  expect(alone!.report).toMatchObject({ memberId: 1, term: 1 })
+  expect(alone!.report!.memory).toBeUndefined()
+
+  const [server] = await Promise.all([first, cluster.open(2), cluster.open(3)])
+  await cluster.time.waitFor(() => expect(server.status.memory!.usedBytes).toBeGreaterThan(10_000), 20_000)
+})
 
 describe('a state that fills the memory', { timeout: 60_000 }, () => {
   it(
