@@ -80,6 +80,11 @@ describe('the commands for jobs', () => {
     expect(await fail('jobs', 'retry', '/trips', trip, '--from', 'free room')).toContain('has not completed')
     expect(await runCli(['jobs', 'retry', '/trips', '--all', '--from', 'book'], new FakeTerminal(env))).toBe(ExitCode.usage)
 
+    expect(await fail('jobs', 'retry', '/trips', trip, '--from', 'bok', '--dry-run')).toContain("has no step 'bok'")
+    expect(await fail('jobs', 'cancel', '/trips', trip, '99999', '--dry-run')).toContain('Job 99999 does not exist')
+    for (const step of ['book', 'free seat'])
+      expect(await run('jobs', 'retry', '/trips', trip, '--from', step, '--dry-run')).toBe('Nothing was changed.\n')
+
     isFull = false
     await queue.work({ free: () => {} })
     await queue.result(Number(room))
@@ -134,6 +139,34 @@ describe('the commands for jobs', () => {
       expect(JSON.parse(await run('jobs', list, '/refunds', '--parent', String(parent.id), '--json'))).toMatchObject({
         jobs: [{ id: Number(child) }],
       })
+  })
+
+  it('send a message only to the wait that they have seen', async () => {
+    const { replica, run, fail } = await openReplica()
+    const queue = await replica.create('/rollouts', DistributedJobQueue)
+    await queue.work(async (job) => {
+      for (const stage of ['staging', 'canary', 'production']) await job.waitForMessage(stage, 'approve')
+    })
+    const { id } = await queue.add('rollout')
+    const waitsIn = (step: string) => vi.waitFor(async () => expect(await queue.get(id)).toMatchObject({ waitsFor: { step } }))
+    const approve = ['jobs', 'send', '/rollouts', String(id), 'approve']
+
+    /** Lets somebody else answer between the command's read and its send. */
+    async function failAfter(answer: () => Promise<unknown>, nextStep: string): Promise<string> {
+      const spy = vi.spyOn(DistributedJobQueue.prototype, 'send')
+      spy.mockImplementationOnce(async function (this: DistributedJobQueue, ...args) {
+        spy.mockRestore()
+        await answer()
+        await waitsIn(nextStep)
+        return this.send(...args)
+      })
+      return fail(...approve)
+    }
+
+    await waitsIn('staging')
+    expect(await failAfter(() => queue.send(id, 'approve'), 'canary')).toMatch(/the wait 'staging' of job \d+ is over/)
+    expect(await failAfter(() => run(...approve), 'production')).toContain('already has an answer')
+    expect(await queue.get(id)).not.toHaveProperty('unreadMessages')
   })
 
   it('refuse to send a number that would be rounded', async () => {

@@ -117,6 +117,8 @@ function addChange(jobs: Command, cli: Cli, change: Change): void {
         if (method === 'requeue' && !force) await checkRequeue(cli, queue, ids)
 
         const unique = [...new Set(ids)]
+        if (dryRun) await cli.wait('the jobs', checkKnown(queue, unique, from))
+
         const consequences = await cli.wait('the jobs', readConsequences(queue, unique, method))
         if (dryRun) return cli.print({ consequences }, `${[...consequences, 'Nothing was changed.'].join('\n')}\n`)
 
@@ -144,6 +146,17 @@ async function readConsequences(queue: DistributedJobQueue, ids: readonly number
   for (let index = 0; index < ids.length; index += batchSize)
     sentences.push(...(await Promise.all(ids.slice(index, index + batchSize).map((id) => consequencesOf(queue, id, method)))))
   return sentences.flat()
+}
+
+/** @throws (rejects) {CommandFailure} if the queue doesn't have one of the jobs, or the job doesn't have the step. */
+async function checkKnown(queue: DistributedJobQueue, ids: readonly number[], step: string | undefined): Promise<void> {
+  const jobs = new Map((await readJobs(queue, ids)).map((job) => [job.id, job]))
+  for (const id of ids) {
+    const job = jobs.get(id)
+    if (job === undefined) throw new CommandFailure(`Job ${id} does not exist, or is no longer kept. Nothing was changed.`)
+    if (step !== undefined && job.failedStep !== step && !job.steps.some(({ name }) => name === step))
+      throw new CommandFailure(`Job ${id} has no step '${visibleName(step)}'. Nothing was changed.`)
+  }
 }
 
 /** @throws (rejects) {CommandFailure} if a job would fail instead of running again. */
