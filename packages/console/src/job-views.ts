@@ -111,7 +111,8 @@ export function jobRow(job: AnyJob): JobRow {
   }
 }
 
-export function jobDetails({ job: whole, firstStep, hasLaterSteps }: Glance): JobDetails {
+export function jobDetails(glance: Glance): JobDetails {
+  const { job: whole, firstStep } = glance
   const { error, decodeFailure, waitsFor: _waitsFor, steps: _steps, messages = [], ...job } = whole
   const block = (value: unknown): string => lines(displayValue(value, maxLength.page, 2))
   return {
@@ -123,7 +124,7 @@ export function jobDetails({ job: whole, firstStep, hasLaterSteps }: Glance): Jo
     data: ifPresent(keptDataOf(whole), block),
     result: ifPresent(job.result, block),
     progress: ifPresent(job.progress, block),
-    timeline: timelineOf(whole, !hasLaterSteps).map((entry) => ({
+    timeline: timelineOf(whole, glance).map((entry) => ({
       ...entry,
       name: wholeName(entry.name),
       encodedName: encodeURIComponent(entry.name),

@@ -77,6 +77,8 @@ const introducedBy = {
   restarts: 4,
   /** A message carries the trace context of its sender. */
   tracedMessages: 4,
+  /** If there are too many cancelled jobs, a parent goes after its descendants. */
+  parentsGoLast: 4,
 } as const
 
 export type QueueRule = keyof typeof introducedBy

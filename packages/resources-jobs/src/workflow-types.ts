@@ -60,7 +60,7 @@ export interface StepInfo {
   readonly value: unknown
   /** Present if its error is final. */
   readonly error?: JobError
-  /** Only a wait has `timedOut`, and only a sleep is `unfinished`. */
+  /** Only a wait has `timedOut`, and only a sleep, or the wait in which the job was cancelled, is `unfinished`. */
   readonly outcome: 'completed' | 'failed' | 'timedOut' | 'unfinished'
   readonly kind?: StepKind
   /** When its first attempt began. */

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { UnrecoverableError } from '../src/index.ts'
-import { childCountsOf, type TimelineEntry, timelineOf } from '../src/internal.ts'
+import { type Job, UnrecoverableError } from '../src/index.ts'
+import { childCountsOf, glanceAt, type TimelineEntry, timelineOf } from '../src/internal.ts'
 import { day, startWorkflow, waitToGo, type Workflow } from './workflow.ts'
 
 describe('an unread message', () => {
-  it('has the time at which it was sent, until its job has finished', async () => {
+  it('has the time at which it was sent, also after its job has finished', async () => {
     const { shop, queue, id, job } = await startWorkflow(waitToGo)
     const { since } = await job()
     for (const name of ['first', 'second']) {
@@ -12,10 +12,49 @@ describe('an unread message', () => {
       await queue.send(id, name)
     }
 
-    expect((await job()).messages?.map(({ sentAt }) => Math.round((sentAt! - since) / day))).toEqual([1, 2])
+    const { messages } = await job()
+    expect(messages?.map(({ sentAt }) => Math.round((sentAt! - since) / day))).toEqual([1, 2])
 
     await queue.send(id, 'go')
-    expect((await job()).messages).toEqual([{ name: 'first' }, { name: 'second' }])
+    expect(await job()).toMatchObject({ state: 'completed', messages })
+  })
+})
+
+describe('the wait in which a job was cancelled', () => {
+  const waitForChild = (job: Job<string>) => job.addChildren('add', [{ data: 'child' }]).then(() => job.waitForChildren('go'))
+
+  it.each([
+    ['wait for a message', waitToGo],
+    ['wait for children', waitForChild],
+  ])('ends its timeline, if it is a %s', async (kind, handler) => {
+    const { shop, queue, id, job } = await startWorkflow(handler)
+    const { waitsFor } = await job()
+    await shop.pass(day)
+
+    await queue.cancel(id)
+
+    const cancelled = await job()
+    const times = { startedAt: waitsFor!.since, endedAt: cancelled.since }
+    expect(timelineOf(cancelled).at(-1)).toMatchObject({ name: 'go', kind, outcome: 'cut short', text: '', ...times })
+  })
+})
+
+describe('a failed step that is stored', () => {
+  it('is not repeated among the latest steps if it lies before them', async () => {
+    const { queue, id, job } = await startWorkflow(async ({ step }) => {
+      try {
+        await step('charge', () => Promise.reject(new Error('declined')))
+      } finally {
+        for (const name of ['a', 'b', 'c']) await step(name, () => undefined)
+      }
+    })
+    expect(await job()).toMatchObject({ state: 'failed', failedStep: 'charge' })
+
+    const namesAmong = async (limit: number): Promise<string[]> => {
+      const glance = (await glanceAt(queue, id, limit))!
+      return timelineOf(glance.job, glance).map(({ name }) => name)
+    }
+    expect([await namesAmong(3), await namesAmong(4)]).toEqual([[...'abc'], ['charge', ...'abc']])
   })
 })
 

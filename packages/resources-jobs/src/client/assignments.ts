@@ -3,22 +3,38 @@ import { ReadSteps } from '../formats/step-operations.ts'
 import { type AttemptId, ReadAssignment } from '../formats/worker-operations.ts'
 import { hasQueueRule } from '../revisions.ts'
 import type { QueueConnection } from './queue-connection.ts'
+import type { StepCache } from './step-cache.ts'
 
 /** An assignment, with the wait at which the job stands, if any. */
 export type WorkerAssignment = Assignment & { readonly reached?: string | undefined }
 
-/** Reads what the `given` event had no room for. Undefined: the attempt has ended, or was told to stop. */
-export async function readAssignment(queue: QueueConnection, { id, token }: AttemptId): Promise<WorkerAssignment | undefined> {
-  if (!hasQueueRule(queue.client.revision, 'longWorkflows')) return queue.submitWithRetry(new ReadAssignment({ id, token }))
+/**
+ * Reads what the `given` event had no room for, except the steps that are in the cache.
+ * @returns undefined if the attempt has ended, or was told to stop.
+ */
+export async function readAssignment(
+  queue: QueueConnection,
+  { id, token }: AttemptId,
+  cache: StepCache,
+): Promise<WorkerAssignment | undefined> {
+  const { client } = queue
+  if (!hasQueueRule(client.revision, 'longWorkflows')) return queue.submitWithRetry(new ReadAssignment({ id, token }))
 
-  const first = await queue.submitWithRetry(new ReadSteps({ id, token, from: 0 }))
+  const session = client.sessionId
+  const cached = cache.get(id, session)
+  const known = cached?.steps ?? []
+  const first = await queue.submitWithRetry(new ReadSteps({ id, token, from: known.length, edition: cached?.edition }))
   if (first === undefined) return undefined
+  if (cached !== undefined && client.sessionId !== session) return readAssignment(queue, { id, token }, cache)
 
-  const steps: Step[] = [...first.steps]
+  const { edition = 0 } = first
+  const steps: Step[] = edition === cached?.edition ? [...known, ...first.steps] : [...first.steps]
   while (steps.length < first.count) {
     const page = await queue.submitWithRetry(new ReadSteps({ id, token, from: steps.length }))
     if (page === undefined) return undefined
     steps.push(...page.steps)
   }
+
+  cache.set(id, { session, edition, steps })
   return { ...first.assignment!, steps, reached: first.reached }
 }

@@ -15,6 +15,7 @@ export function stepInfosOf(job: JobRecord, steps: readonly NotedStep[], decode:
 
     const value = decode(encoded)
     if (next !== '') return [{ name, value: undefined, error: parseError(String(value)), ...note, outcome: 'failed' }]
+    if (note?.attempts === 0) return [{ name, value, ...note, outcome: 'unfinished' }]
     if (note?.kind === 'sleep')
       return [{ name, value, ...note, ...endOfSleep(job, Number(value), note.startedAt, steps[number + 1]) }]
 

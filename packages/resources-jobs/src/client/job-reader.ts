@@ -36,6 +36,8 @@ export interface JobGlance {
   /** How many steps come before the window. */
   readonly firstStep: number
   readonly hasLaterSteps: boolean
+  /** Whether the job's `failedStep` is stored before the window. */
+  readonly isFailedStepEarlier: boolean
   /** Whether the job has failed, and its parent has gone on without it. */
   readonly isLeftBehind: boolean
 }
@@ -64,9 +66,9 @@ export class JobReader {
     const stored = await this.read(ViewJob, request, (retired) => retired.job(request))
     if (stored === undefined) return undefined
 
-    const { firstStep = 0, steps, story, isLeftBehind = false } = stored
+    const { firstStep = 0, steps, story, isLeftBehind = false, isFailedStepEarlier = false } = stored
     const hasLaterSteps = request.steps !== undefined && firstStep + steps.length < (story?.stepCount ?? 0)
-    return { job: await this.infoOf(stored), firstStep, hasLaterSteps, isLeftBehind }
+    return { job: await this.infoOf(stored), firstStep, hasLaterSteps, isFailedStepEarlier, isLeftBehind }
   }
 
   /** The cursor of the last job in a list, or 0, and the cluster's time of day. */

@@ -12,7 +12,7 @@ import {
   withoutAsyncContext,
 } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
-import { assignmentField } from '../formats/job-records.ts'
+import { assignmentField, hasEnded } from '../formats/job-records.ts'
 import {
   type AttemptId,
   given,
@@ -35,6 +35,7 @@ import { AttemptMap } from './attempt-map.ts'
 import { Attempt, type AttemptHost } from './attempt.ts'
 import { releaseExitedWorkers } from './exited-workers.ts'
 import type { QueueConnection } from './queue-connection.ts'
+import { StepCache } from './step-cache.ts'
 import { StepScopes } from './step-scopes.ts'
 import { withStopReason } from './stop-reasons.ts'
 import { StuckHandlers } from './stuck-handlers.ts'
@@ -82,6 +83,7 @@ export class Worker<T, R> implements JobWorker {
   private readonly running = new AttemptMap<Attempt, Timer | undefined>()
   /** Tokens of the attempts whose reports were rejected. Their handlers may have run, so they must not be given back. */
   private readonly unreported = new Set<number>()
+  private readonly stepCache = new StepCache()
   private hasWarnedOfUnconfirmed = false
   private abandoned = 0
   /** The value of `abandoned` that was last registered with the cluster. */
@@ -258,7 +260,8 @@ export class Worker<T, R> implements JobWorker {
   }
 
   private async readAssignment(attempt: Attempt): Promise<void> {
-    attempt.assignment = await readAssignment(this.queue, attempt).catch((error: unknown) => void this.handleFailure(error))
+    const reading = readAssignment(this.queue, attempt, this.stepCache)
+    attempt.assignment = await reading.catch((error: unknown) => void this.handleFailure(error))
 
     this.running.delete(attempt)
     if (attempt.assignment === undefined) this.giveBack(attempt)
@@ -329,10 +332,12 @@ export class Worker<T, R> implements JobWorker {
   }
 
   /**
-   * Calls `onCompleted` or `onFailed`.
+   * Calls `onCompleted` or `onFailed`, and forgets the steps of a job that has ended.
    * @param state the job's state after this attempt.
    */
   private notify(attempt: Attempt, state: ReportAnswer): void {
+    if (state !== 'stale' && hasEnded({ state })) this.stepCache.delete(attempt.id)
+
     const { onCompleted, onFailed } = this.settings
     const { failure, interruption, result } = attempt
     const job = attempt.job as Job<T> | undefined
@@ -507,6 +512,7 @@ export class Worker<T, R> implements JobWorker {
 
         this.stage = 'closed'
         lock.close()
+        this.stepCache.clear()
         for (const listener of this.listeners) listener.close()
 
         // `closed` would tell the queue that the worker's remaining jobs never started, and an `atMostOnce` job would run again.

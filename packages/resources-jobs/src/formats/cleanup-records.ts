@@ -20,6 +20,8 @@ export interface AddedCleanup {
   readonly id: number
   readonly origin: number
   readonly step: string
+  /** The origin's deduplication key, whose next job waits for this one. `''`: none. */
+  readonly key: string
   /** Whether the next one may start. A retry doesn't change that. */
   readonly hasEnded: boolean
 }
@@ -28,5 +30,6 @@ export const addedCleanupField: FieldCodec<AddedCleanup> = recordField<AddedClea
   id: countField,
   origin: countField,
   step: nameField,
+  key: nameField,
   hasEnded: flagField,
 })

@@ -100,7 +100,7 @@ export interface AddedLinks {
   readonly addedCleanup: AddedCleanup
   readonly undone: number
   /** One that a finished job has never read. */
-  readonly keptMessage: Message
+  readonly keptMessage: StoredMessage
   readonly isHistoryLost: boolean
   readonly tally: AttemptTally
   readonly failedStep: FailedStep
@@ -123,7 +123,7 @@ export const jobDetailInput: OpenInput<JobDetail> = openInput<Pick<JobLink, 'num
     storedCleanup: { field: storedCleanupField, rule: 'cleanups' },
     addedCleanup: { field: addedCleanupField, rule: 'cleanups' },
     undone: { field: countField, rule: 'cleanups' },
-    keptMessage: { field: messageField, rule: 'histories' },
+    keptMessage: { field: storedMessageField, rule: 'histories' },
     isHistoryLost: { field: flagField, rule: 'histories' },
     tally: { field: tallyField, rule: 'stepAttempts' },
     failedStep: { field: failedStepField, rule: 'stepAttempts' },

@@ -103,6 +103,8 @@ export const RecordSteps: CommandType<StepOutcomes, AttemptCounts | undefined> =
 /** Selects the steps of a job from a number on. With a `token`, there is an answer only while `IsActive` is true. */
 export interface StepPageRequest extends AttemptId {
   readonly from: number
+  /** For an attempt's first page: that of the steps before `from`. If the job has another, the page begins at 0. */
+  readonly edition?: number | undefined
 }
 
 interface FirstPage {
@@ -113,11 +115,15 @@ interface FirstPage {
   readonly restarts: number
 }
 
-/** An attempt's first page also has its assignment, without steps, and what `given` would call `reached`. */
-export type StepPage = FirstPage & Optional<{ assignment: Assignment; reached: string }>
+/**
+ * An attempt's first page also has its assignment, without steps, and what `given` would call `reached`. Its `edition` rises
+ * whenever the job forgets steps.
+ */
+export type StepPage = FirstPage & Optional<{ assignment: Assignment; reached: string; edition: number }>
 
-export const stepPageInput: OpenInput<StepPageRequest> = openInput(
-  recordField<StepPageRequest>({ ...attemptFields, from: countField }),
+export const stepPageInput: OpenInput<StepPageRequest> = openInput<Omit<StepPageRequest, 'edition'>, { edition: number }>(
+  recordField<Omit<StepPageRequest, 'edition'>>({ ...attemptFields, from: countField }),
+  { edition: { field: countField, rule: 'longWorkflows' } },
 )
 
 export const ReadSteps: QueryType<StepPageRequest, StepPage | undefined> = defineQuery(
@@ -127,6 +133,7 @@ export const ReadSteps: QueryType<StepPageRequest, StepPage | undefined> = defin
     openResult(recordField<FirstPage>({ steps: notedStepsField, count: countField, restarts: countField }), {
       assignment: assignmentField,
       reached: nameField,
+      edition: countField,
     }),
   ),
   { since: 4 },

@@ -33,6 +33,7 @@ export interface StepNote {
   readonly startedAt: number
   /** When it was stored, or when its wait ended. */
   readonly endedAt: number
+  /** 0 for the wait in which its job was cancelled. */
   readonly attempts: number
 }
 

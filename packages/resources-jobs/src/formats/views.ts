@@ -48,7 +48,7 @@ function defineView<Request, Result>(
 
 // The lists have no limit of their own here, so that a revision can raise the queue's.
 const jobView = openResult(
-  recordField<Omit<LinkedJob, 'attempts' | 'isWrittenOff' | 'story' | 'firstStep' | 'isLeftBehind'>>({
+  recordField<Omit<LinkedJob, 'attempts' | 'isWrittenOff' | 'story' | 'firstStep' | 'isLeftBehind' | 'isFailedStepEarlier'>>({
     job: jobField,
     steps: notedStepsField,
     session: countField,
@@ -64,6 +64,7 @@ const jobView = openResult(
     story: openResult(storyField, { messageTimes: listField(countField, unlimited) }),
     firstStep: countField,
     isLeftBehind: flagField,
+    isFailedStepEarlier: flagField,
   },
 )
 

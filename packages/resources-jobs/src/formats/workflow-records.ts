@@ -193,4 +193,6 @@ export interface LinkedJob extends DetailedJob {
   readonly firstStep?: number | undefined
   /** True if the request has a window of steps, and the job has failed, and its parent has gone on without it. */
   readonly isLeftBehind?: boolean | undefined
+  /** True if the request is for one job with a window of steps, and the job's failed step is stored before that window. */
+  readonly isFailedStepEarlier?: boolean | undefined
 }

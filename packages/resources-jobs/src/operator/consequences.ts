@@ -67,7 +67,7 @@ async function descendantNotes(queue: DistributedJobQueue, job: AnyJob): Promise
   ]
   return [
     `Cancelling job ${job.id} also cancels ${isComplete ? '' : 'at least '}${kinds.join(' and ')}. `
-      + 'Clean-ups that they have stored will run. Retention may remove the parent before them.',
+      + 'Clean-ups that they have stored will run.',
   ]
 }
 

@@ -1,4 +1,5 @@
 import { displayValue } from '@copycat/utils'
+import type { JobGlance } from '../client/job-reader.ts'
 import { failureLimits } from '../formats/failures.ts'
 import { titleOf } from '../job-search.ts'
 import type { JobInfo } from '../job-types.ts'
@@ -43,13 +44,13 @@ const noFacts = { startedAt: undefined, endedAt: undefined, dueAt: undefined, at
 
 /**
  * The job's stored steps, and then the wait or the failed step at which it stands.
- * @param isLatest false if the job has later steps than these.
+ * @param window what lies outside the job's `steps`, if those are only some.
  */
-export function timelineOf(job: AnyJob, isLatest: boolean = true): TimelineEntry[] {
+export function timelineOf(job: AnyJob, window?: Pick<JobGlance, 'hasLaterSteps' | 'isFailedStepEarlier'>): TimelineEntry[] {
   const { steps, state, waitsFor, failedStep, dueAt, error } = job
   const lastKept = steps.findLastIndex(isKept)
   const entries = steps.map((step, at) => entryOf(job, step, state === 'failed' && at > lastKept))
-  if (!isLatest) return entries
+  if (window?.hasLaterSteps === true) return entries
 
   if (isSleeping(job)) entries.splice(-1, 1, entryOf(job, { ...steps.at(-1)!, kind: 'sleep', outcome: 'unfinished' }, false))
   if (waitsFor !== undefined) {
@@ -57,7 +58,9 @@ export function timelineOf(job: AnyJob, isLatest: boolean = true): TimelineEntry
     const text = `for ${waitText(job)}`
     entries.push({ ...noFacts, name, kind: kinds[kind], outcome: 'waiting', startedAt, dueAt, text, isRetriable: false })
   }
-  if (failedStep !== undefined && !steps.some(({ name }) => name === failedStep)) {
+
+  const isStored = window?.isFailedStepEarlier === true || steps.some(({ name }) => name === failedStep)
+  if (failedStep !== undefined && !isStored) {
     const text = error === undefined ? '' : titleOf(error).slice(0, maxTextLength)
     const facts = failureFactsOf(job)
     entries.push({

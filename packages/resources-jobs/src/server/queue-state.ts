@@ -1,7 +1,7 @@
 import { countField, type NumberMap, recordField } from '@copycat/kit'
 import { type Executor, SnapshotList, type Snapshottable } from '@copycat/state-machine'
 import { firstRevision } from '@copycat/utils'
-import type { JobRecord } from '../formats/job-records.ts'
+import { hasEnded, type JobRecord } from '../formats/job-records.ts'
 import type { JobSelector } from '../formats/operations.ts'
 import { type AllSettings, convertSettings, firstSettings, type Settings } from '../formats/settings.ts'
 import { stepLimitsAt } from '../formats/step-records.ts'
@@ -142,8 +142,10 @@ export class QueueState {
       ['messagesHandedOn', this.mailboxes.addedParts],
       ['namedWorkers', new NameSnapshot(this).parts],
       ['histories', [...this.jobs.steps.noteParts, ...this.histories.parts]],
-      ['cleanups', this.cleanups.parts],
+      ['cleanups', [...this.cleanups.parts, ...this.keys.cleanupParts]],
       ['restarts', [this.restarts]],
+      ['longWorkflows', this.jobs.steps.rewindParts],
+      ['parentsGoLast', this.families.cancelledParts],
     ]
     return added.flatMap(([rule, parts]) => (this.has(rule) ? parts : []))
   }
@@ -181,7 +183,7 @@ export class QueueState {
   /** The id of the job that has a key. If none has, that of the finished workflow which had it last, or 0. */
   holderOf(key: string): number {
     const last = this.keys.ownerOf(key) === 0 ? this.jobs.get(this.keys.failed.idOf(key)) : undefined
-    const isWorkflow = last !== undefined && (last.stepBytes > 0 || this.histories.isLost(last.id))
+    const isWorkflow = last !== undefined && hasEnded(last) && (last.stepBytes > 0 || this.histories.isLost(last.id))
     return isWorkflow && this.has('histories') ? last.id : this.keys.ownerOf(key)
   }
 

@@ -1,8 +1,8 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
 import { type Job, type JobHandler, type JobOptions, UnrecoverableError } from '../../src/index.ts'
-import { openShop } from '../shop.ts'
-import { startWorkflow, waitToGo } from '../workflow.ts'
+import { openShop, problemsOf } from '../shop.ts'
+import { day, startWorkflow, waitToGo } from '../workflow.ts'
 
 /** A booking of a flight and a hotel, which then runs `rest`. Clean-ups log their data, and `stuck` waits for a message. */
 async function book(rest: JobHandler<string, unknown>, options?: JobOptions, hotel: string = 'cancel hotel') {
@@ -138,6 +138,83 @@ describe('clean-ups', () => {
 
     await expect(queue.result(id)).rejects.toThrow('switched to revision 4')
     expect(log).toEqual([])
+  })
+})
+
+describe("the next job with the key of the clean-ups' origin", () => {
+  const key = 'trip'
+
+  it.each(['cancel', 'replace', 'failure'])('starts after the last of them, following a %s', async (how) => {
+    const { shop, queue, id, log, job } = await book(how === 'failure' ? giveUp : waitToGo, { key }, 'stuck')
+    if (how === 'cancel') await queue.cancel(id)
+    await queue.add('next', { key, onDuplicate: 'replace', priority: -1 })
+    const stuck = (await job()).cleanups![0]!.id!
+
+    await shop.pass(day)
+    expect(log).toEqual(['flight', 'hotel'])
+    expect(problemsOf(shop)).toEqual([expect.stringContaining('the clean-ups of an earlier job with the same key')])
+
+    await queue.send(stuck, 'go')
+    await job()
+    expect(log).toEqual(['flight', 'hotel', 'stuck', 'cancel flight', 'next'])
+  })
+
+  it('waits for the old attempt and then for them, also in their ordered group', async () => {
+    const log: string[] = []
+    const end = Promise.withResolvers<void>()
+    const root = (job: Job<string>) => job.addCleanup('undo', { data: 'undo', group: 'a' }).then(() => end.promise)
+    const { queue, id, job } = await startWorkflow(root, { key, group: 'a' }, ({ data }) => log.push(data))
+    await queue.configure({ orderedGroups: true })
+    await job()
+    await queue.cancel(id)
+    await queue.add('next', { key, group: 'a' })
+
+    end.resolve()
+    await job()
+
+    expect(log).toEqual(['undo', 'next'])
+  })
+
+  it.each(['fail', 'cancel'])("starts if one of them ends by '%s', and isn't held back by its retry", async (end) => {
+    const { queue, log, job } = await book(giveUp, { key }, 'stuck')
+    const stuck = (await job()).cleanups![0]!.id!
+    await queue.pause()
+    await queue.add('next', { key })
+
+    await (end === 'cancel' ? queue.cancel(stuck) : queue.send(stuck, 'go', end))
+    await job()
+    expect(log.slice(2)).toEqual(['cancel flight', 'next'])
+
+    await queue.retry(stuck)
+    await queue.add('third', { key })
+    await job()
+    expect(log.at(-1)).toBe('third')
+  })
+
+  it('waits for the clean-ups of a clean-up', async () => {
+    const log: string[] = []
+    const root = (job: Job<string>) => job.addCleanup('undo', { data: 'outer' }).then(giveUp)
+    const other = async (job: Job<string>) => {
+      if (job.data === 'outer') await job.addCleanup('undo', { data: 'inner', priority: 1 }).then(() => waitToGo(job))
+      log.push(job.data)
+    }
+    const { queue, job } = await startWorkflow(root, { key }, other)
+    const outer = (await job()).cleanups![0]!.id!
+    await queue.add('next', { key })
+
+    await queue.cancel(outer)
+    await job()
+
+    expect(log).toEqual(['inner', 'next'])
+  })
+
+  it('is refused as a child of one of them, for which it would wait', async () => {
+    const root = (job: Job<string>) => job.addCleanup('undo', { data: 'undo' }).then(giveUp)
+    const { job } = await startWorkflow(root, { key }, (undo) => undo.addChildren('again', [{ data: 'next', key }]))
+
+    const cleanup = await job((await job()).cleanups![0]!.id)
+
+    expect(cleanup).toMatchObject({ state: 'failed', error: { message: expect.stringContaining("its key 'trip' waits for") } })
   })
 })
 

@@ -105,6 +105,33 @@ describe('a finished workflow', () => {
     expect(await queue.get({ key: 'run' })).toMatchObject({ data: 'new' })
   })
 
+  it.each(['cancel', 'replace'])("doesn't lose its key to an older job that is still stopping after a %s", async (how) => {
+    const end = Promise.withResolvers<void>()
+    const { queue, id, job } = await startWorkflow(({ step }) => step('a', ignore).then(() => end.promise), { key: 'run' })
+    await job()
+    if (how === 'cancel') await queue.cancel(id)
+    const next = await queue.add('new', { key: 'run', onDuplicate: 'replace' })
+    await queue.cancel(next.id)
+
+    end.resolve()
+    await job()
+
+    expect(await queue.get({ key: 'run' })).toBeUndefined()
+  })
+
+  it('is found by its key if it was cancelled while it was active', async () => {
+    const end = Promise.withResolvers<void>()
+    const { queue, id, job } = await startWorkflow(({ step }) => step('a', ignore).then(() => end.promise), { key: 'run' })
+    await job()
+    await queue.cancel(id)
+    expect(await queue.get({ key: 'run' })).toBeUndefined()
+
+    end.resolve()
+    await job()
+
+    expect(await queue.get({ key: 'run' })).toMatchObject({ id, state: 'cancelled' })
+  })
+
   it('gives its history up over quota, and says so', async () => {
     const { shop, queue, id } = await finish()
     shop.cluster.isOverQuota = true

@@ -169,6 +169,43 @@ describe('a restored workflow', () => {
     },
   )
 
+  it.each(['during', 'after'])("keeps the key's next job behind the clean-ups if the backup was %s the cancel", (when) => {
+    const old = openBooking()
+    const attempt = old.attempt('trip')
+    old.session.submit(new jobs.Cancel(byId(attempt.id)))
+    old.session.submit(new jobs.Add([input({ key: 'trip', name: 'next' })]))
+    if (when === 'after') old.session.submit(finishOf(report({ ...attempt, outcome: 'stopped' })))
+
+    const copy = restoreAll(old)
+    copy.session.submit(startWorker(1, 3))
+
+    const running = Array.from({ length: 3 }, () => {
+      const names = namesIn(copy, 'active')
+      const { id, token } = copy.session.submit(new retired.ListJobs(page('active'))).jobs[0]!.job
+      copy.session.submit(finishOf(report({ id, token })))
+      return names
+    })
+    expect(running).toEqual([['hotel'], ['flight'], ['next']])
+  })
+
+  it('frees the key if its restore is interrupted before the clean-ups', () => {
+    const old = openBooking()
+    old.finish('trip', { outcome: 'unrecoverable' })
+    const { tester, session, get } = openQueue()
+    const restorer = tester.register()
+    for (const command of old.tester.machine.recreate(old.tester.time, 4)) {
+      if (command instanceof RestoreLinkedJob) break
+      restorer.submit(command)
+    }
+    session.submit(startWorker(1))
+    session.submit(new jobs.Add([input({ key: 'trip' })]))
+    expect(get('trip').job.state).toBe('waiting')
+
+    tester.expire(restorer)
+
+    expect(get('trip').job.state).toBe('active')
+  })
+
   it('has its history, and its key finds it', () => {
     const old = openBooking()
     old.finish('trip', { outcome: 'completed' })

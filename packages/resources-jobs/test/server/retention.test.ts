@@ -1,7 +1,8 @@
 import { settled } from '@copycat/resource-manager/test/worlds'
 import { describe, expect, it } from 'vitest'
-import { UnrecoverableError } from '../../src/index.ts'
+import { type Job, UnrecoverableError } from '../../src/index.ts'
 import { openShop } from '../shop.ts'
+import { startWorkflow, waitToGo } from '../workflow.ts'
 
 const second = 1_000
 const minute = 60_000
@@ -40,6 +41,24 @@ describe('retention', () => {
 
     await shop.pass(minute + second)
     expect(await queue.counts()).toMatchObject({ completed: afterTwoMinutes })
+  })
+
+  it('removes a cancelled parent after its descendants, and before later jobs', async () => {
+    const fanOut = (data: string) => (job: Job<string>) => job.addChildren('add', [{ data }, { data }]).then(() => waitToGo(job))
+    const other = (job: Job<string>) => (job.data === 'branch' ? fanOut('leaf')(job) : waitToGo(job))
+    const { queue, id, job } = await startWorkflow(fanOut('branch'), {}, other)
+    await queue.configure({ retention: { completed: { count: 3 } } })
+    await job()
+    await queue.cancel(id)
+
+    const kept: string[] = []
+    for (let round = 0; round < 4; round++) {
+      await job()
+      kept.push((await queue.list('cancelled')).jobs.map(({ data }) => data).join())
+      await queue.cancel((await queue.add('later', { delay: day })).id)
+    }
+
+    expect(kept).toEqual(['root,branch,leaf', 'root,branch,later', 'root,later,later', 'later,later,later'])
   })
 
   it('keeps at most 10,000 completed jobs during that minute', { tags: 'heavy', timeout: 60_000 }, async () => {

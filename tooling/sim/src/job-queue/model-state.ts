@@ -323,6 +323,8 @@ export class ModelState {
     const hasSuccessor = job.isSuperseded ? job.attempt!.stop?.reason !== 'cancel' : this.ownerOf(options.key) === id
     this.setState(job, state)
     job.keepsGroup = job.isSuperseded = false
+    if (state === 'cancelled' && job.wait !== undefined && this.has('histories'))
+      job.steps.getOrInsert(job.wait.step, { token: job.wait.token, outcome: 'value', isKept: true })
     if (state !== 'failed') job.wait = undefined
     if (state !== 'failed' && !this.has('histories')) job.steps.clear()
     this.ends.set(id, [...(this.ends.get(id) ?? []), state === 'completed' ? job.attempt!.token : state])

@@ -422,8 +422,9 @@ export class QueueModel {
   private compare({ jobs, ownerOf, operation }: QueueChange): void {
     const { state } = this
     const gone = [...state.jobs.values()].filter(({ id }) => !jobs.has(id))
-    for (const job of gone.sort((a, b) => a.since - b.since)) {
-      if (isOpen(job) || this.expiryOf(job) > state.timeOfDay)
+    const ranked = gone.map((job) => ({ job, rank: this.rankOf(job) }))
+    for (const { job, rank } of ranked.sort((a, b) => a.rank - b.rank)) {
+      if (isOpen(job) || this.expiryOf(job, rank) > state.timeOfDay)
         this.fail('job-calls', `${describe(job)} is lost while it is ${job.state}`)
       state.remove(job)
     }
@@ -473,13 +474,19 @@ export class QueueModel {
     if (listed !== expected) this.fail('job-calls', `the groups are [${listed}], but must be [${expected}]`)
   }
 
+  /** If there are too many, jobs go in the order of their ends. A cancelled one may go in place of a cancelled ancestor. */
+  private rankOf({ state, since, parent }: ModelJob): number {
+    const mayStandIn = state === 'cancelled' && parent?.state === 'cancelled' && this.state.jobs.has(parent.id)
+    return mayStandIn && this.state.has('parentsGoLast') ? Math.min(since, this.rankOf(parent)) : since
+  }
+
   /** The time of day at which the retention removes a job that has ended. */
-  private expiryOf(job: ModelJob): number {
+  private expiryOf(job: ModelJob, rank: number = job.since): number {
     const { settings } = this.state
     const [count, age] =
       job.state === 'failed' ? [settings.failedCount, settings.failedAge] : [settings.completedCount, settings.completedAge]
     const same = this.state.inState(job.state)
-    const isTooMany = same.length > count && same.every(({ since }) => since >= job.since)
+    const isTooMany = same.length > count && same.every(({ since }) => since >= rank)
     return Math.max(isTooMany ? 0 : job.since + age, job.state === 'completed' ? job.since + minCompletedAge : 0)
   }
 

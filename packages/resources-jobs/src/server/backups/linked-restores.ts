@@ -15,7 +15,7 @@ import {
 } from '../../formats/restore-operations.ts'
 import { hasQueueRule } from '../../revisions.ts'
 import { restoreWorkflowDetail, workflowDetailsOf } from './workflow-details.ts'
-import { startNextCleanup } from '../life-cycle/cleanups.ts'
+import { endCleanup } from '../life-cycle/cleanups.ts'
 import { familyDetailsOf, restoreFamilyDetail } from './family-details.ts'
 import { mayGoOn } from '../links/families.ts'
 import type { JobTransitions } from '../life-cycle/job-transitions.ts'
@@ -177,8 +177,8 @@ export class LinkedRestores {
       jobs.steps.removeFrom(id, 0)
 
       const cleanup = this.state.cleanups.addedAs(id)
+      if (cleanup !== undefined) endCleanup(this.state, cleanup, logEntry)
       forgetDetails(this.state, { id, position: 0 })
-      if (cleanup !== undefined) startNextCleanup(this.state, cleanup.origin, logEntry)
     }
   }
 

@@ -2,6 +2,7 @@ import { ApplicationError } from '@copycat/protocol'
 import type { JobRecord } from '../../formats/job-records.ts'
 import type { Optional } from '../../formats/open-records.ts'
 import type { AddedLinks } from '../../formats/restore-operations.ts'
+import { setCleanup } from '../life-cycle/cleanups.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** The steps, clean-ups and history of a job, for a backup. */
@@ -39,7 +40,7 @@ export function restoreWorkflowDetail(
   if (steps !== undefined && steps.first > 0 && jobs.steps.at({ id }, steps.first - 1) === undefined)
     throw new ApplicationError(`job ${id} lacks the steps before those that are restored`, { outcome: 'not-applied' })
 
-  if (addedCleanup !== undefined) cleanups.setAdded({ ...addedCleanup, id, origin: rename(addedCleanup.origin) })
+  if (addedCleanup !== undefined) setCleanup(state, { ...addedCleanup, id, origin: rename(addedCleanup.origin) })
   for (const [offset, step] of steps?.steps.entries() ?? []) jobs.steps.put(id, steps!.first + offset, step)
   if (storedCleanup !== undefined) cleanups.store(id, state.nextNumber(), storedCleanup)
   if (keptMessage !== undefined) histories.addMessage(id, keptMessage)

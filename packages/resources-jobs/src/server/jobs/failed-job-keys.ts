@@ -4,7 +4,8 @@ import type { JobRecord } from '../../formats/job-records.ts'
 
 /**
  * The deduplication keys whose last owner is a failed job. A failure frees the key and a retry takes it again, so a message that
- * is sent to the key in between is for that job. From revision 4, it also has those of finished jobs with a history.
+ * is sent to the key in between is for that job. From revision 4, it also has those of finished jobs with a history,
+ * and of jobs that were cancelled while they were active.
  */
 export class FailedJobKeys {
   private readonly ids = versionedMapOf(countField)

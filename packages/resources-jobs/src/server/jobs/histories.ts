@@ -2,7 +2,7 @@ import { countField, type NumberMap, recordField } from '@copycat/kit'
 import { SnapshotList, type Snapshottable } from '@copycat/state-machine'
 import type { JobRecord } from '../../formats/job-records.ts'
 import { droppedDataMark } from '../../formats/step-records.ts'
-import { type Message, messageField } from '../../formats/workflow-records.ts'
+import { type Message, type StoredMessage, storedMessageField } from '../../formats/workflow-records.ts'
 import type { JobTable } from './job-table.ts'
 import { idMap, recordMap } from '../tables.ts'
 
@@ -30,7 +30,7 @@ export class Histories {
   /** Keyed by the position of the job, and so by its end. */
   private readonly kept = recordMap(historyField)
   /** The messages that they never read, keyed by job id and a number from 0. */
-  private readonly messages: NumberMap<Message> = recordMap(messageField)
+  private readonly messages: NumberMap<StoredMessage> = recordMap(storedMessageField)
   /** The ids of the jobs whose histories were given up. */
   private readonly lost = idMap()
   private readonly jobs: JobTable
@@ -71,9 +71,9 @@ export class Histories {
   }
 
   /** Adds a message to the history of a job, or of one that a restore has yet to bring. */
-  addMessage(id: number, { name, body }: Message): void {
+  addMessage(id: number, { name, body, sentAt }: StoredMessage): void {
     const last = this.messages.lower(id, Infinity)
-    this.messages.set(id, { name, body }, last?.key === id ? last.subkey + 1 : 0)
+    this.messages.set(id, { name, body, ...(sentAt !== undefined && { sentAt }) }, last?.key === id ? last.subkey + 1 : 0)
 
     const job = this.jobs.get(id)
     if (job === undefined) return
@@ -83,7 +83,7 @@ export class Histories {
     this.bytes += bytes
   }
 
-  *messagesOf(id: number): Generator<Message, void, undefined> {
+  *messagesOf(id: number): Generator<StoredMessage, void, undefined> {
     for (const { key, value } of this.messages.entries(id)) {
       if (key !== id) return
       yield value

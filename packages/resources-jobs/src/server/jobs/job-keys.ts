@@ -1,8 +1,8 @@
-import { countField, type NumberMap, recordField, textField, versionedMapOf } from '@copycat/kit'
+import { countField, numberKey, type NumberMap, recordField, textField, versionedMapOf } from '@copycat/kit'
 import type { Snapshottable } from '@copycat/state-machine'
 import type { JobRecord } from '../../formats/job-records.ts'
 import { FailedJobKeys } from './failed-job-keys.ts'
-import { type HasTime, recordMap } from '../tables.ts'
+import { type HasTime, prefixOf, recordMap } from '../tables.ts'
 
 interface KeyEntry {
   /** The id of the job that owns the deduplication key. 0: none. */
@@ -24,6 +24,12 @@ export class JobKeys {
   private readonly entries = versionedMapOf(entryField)
   /** The keys whose `keyTtl` is running, sorted by `until` and job id. */
   private readonly expiries: NumberMap<string> = recordMap(textField)
+  /** The ids of the clean-ups that hold back the next job with a key, sorted by that key and the id. */
+  private readonly cleanups = versionedMapOf(countField)
+
+  get cleanupParts(): Snapshottable[] {
+    return [this.cleanups]
+  }
 
   get parts(): Snapshottable[] {
     return [this.entries, this.expiries]
@@ -65,9 +71,23 @@ export class JobKeys {
     return this.entryOf(spec.key).predecessor === id
   }
 
-  /** Whether the job that owns this key must not start yet, because the key's previous owner is still active. */
+  /** Whether the job that owns this key must not start yet, because a previous owner is still active or being cleaned up. */
   isBlocked(key: string): boolean {
-    return this.entryOf(key).predecessor !== 0
+    return this.entryOf(key).predecessor !== 0 || this.hasCleanups(key)
+  }
+
+  hasCleanups(key: string): boolean {
+    return this.cleanups.size > 0 && this.cleanups.first(prefixOf(key)) !== undefined
+  }
+
+  /** The ids of the clean-ups that block a key. Without one, those of all keys. */
+  *cleanupsOf(key?: string): Generator<number, void, undefined> {
+    for (const [, id] of this.cleanups.entriesWithPrefix(key === undefined ? '' : prefixOf(key))) yield id
+  }
+
+  setCleanup(key: string, id: number, isBlocking: boolean): void {
+    if (isBlocking) this.cleanups.set(prefixOf(key) + numberKey(id), id)
+    else this.cleanups.delete(prefixOf(key) + numberKey(id))
   }
 
   take(key: string, id: number): void {

@@ -3,7 +3,7 @@ import { TooLargeError } from '@copycat/protocol'
 import type { Snapshottable } from '@copycat/state-machine'
 import { type JobRecord, noSteps, sizeOfStep, type Step, stepField } from '../../formats/job-records.ts'
 import { type NotedStep, pageBytesOf, type StepLimits, type StepNote, stepNoteField } from '../../formats/step-records.ts'
-import { recordMap } from '../tables.ts'
+import { idMap, recordMap } from '../tables.ts'
 
 /** Removing this many steps of a job counts as one step of the command's work budget. */
 // Decides replicated state.
@@ -23,6 +23,8 @@ export class StepTable {
   /** Keyed by job id and step number. */
   private readonly rows: NumberMap<Step> = recordMap(stepField)
   private readonly notes: NumberMap<StepNote> = recordMap(stepNoteField)
+  /** By job id, how often the job has forgotten its latest steps. It tells workers that their caches are outdated. */
+  private readonly rewinds = idMap()
   /** By job id, the numbers of the job's first steps by their names. Searches fill it, and snapshots don't have it. */
   private readonly indexes = new Map<number, { readonly numbers: Map<string, number>; length: number }>()
   private readonly consumeStep: () => void
@@ -42,6 +44,10 @@ export class StepTable {
     return [this.notes]
   }
 
+  get rewindParts(): Snapshottable[] {
+    return [this.rewinds]
+  }
+
   onInstalled(): void {
     this.indexes.clear()
   }
@@ -49,6 +55,15 @@ export class StepTable {
   /** Frees memory once a job will store no further steps. */
   dropIndexOf(id: number): void {
     if (this.indexes.size > 0) this.indexes.delete(id)
+  }
+
+  rewindsOf(id: number): number {
+    return this.rewinds.get(id) ?? 0
+  }
+
+  /** Called when a job is removed. */
+  forgetRewinds(id: number): void {
+    if (this.rewinds.size > 0) this.rewinds.delete(id)
   }
 
   countOf({ id, stepBytes }: StepOwner): number {
@@ -143,6 +158,7 @@ export class StepTable {
 
   /** Removes the step with this number and all later ones, and returns the changed job, which the caller must set. */
   withoutFrom(job: JobRecord, first: number): JobRecord {
+    this.rewinds.set(job.id, this.rewindsOf(job.id) + 1)
     return { ...job, stepBytes: job.stepBytes - this.removeFrom(job.id, first) }
   }
 

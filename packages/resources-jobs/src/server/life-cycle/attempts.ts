@@ -18,6 +18,10 @@ import type { WorkerRecord } from '../worker-table.ts'
 // Decides replicated state.
 const maxEventBytes = 16 * 1024
 
+/** From revision 4, neither are jobs with more steps. Every member encodes an event, and the worker may have most of them. */
+// Decides replicated state.
+const maxEventSteps = 16
+
 /** Milliseconds after which a job with many steps is offered again, if its worker has given it back. */
 // Decides replicated state.
 const unreadableDelay = 5_000
@@ -152,14 +156,20 @@ export class Attempts {
     workers.addJob(worker, id, token, job.interruptions > 0)
 
     const request = worker.number
-    const event =
-      spec.data.length + job.stepBytes > maxEventBytes || !this.fitsAssignment(job)
-        ? { request, id, token }
-        : { request, id, token, assignment: encodeBorrowed(assignmentField, this.assignmentOf(job, timeOfDay)) }
+    const event = this.fitsEvent(job)
+      ? { request, id, token, assignment: encodeBorrowed(assignmentField, this.assignmentOf(job, timeOfDay)) }
+      : { request, id, token }
     const { due } = waiting
     const reached = this.reachedBy(job)
     const dated = due === 0 ? event : { ...event, due }
     executor.context.sessions.get(worker.session)?.publish(given.of(reached === undefined ? dated : { ...dated, reached }))
+  }
+
+  private fitsEvent(job: JobRecord): boolean {
+    if (job.spec.data.length + job.stepBytes > maxEventBytes) return false
+    if (job.stepBytes === 0) return true
+
+    return this.state.has('longWorkflows') ? this.state.jobs.steps.countOf(job) <= maxEventSteps : this.fitsAssignment(job)
   }
 
   private abandon(job: JobRecord, logEntry: DatedPosition): void {

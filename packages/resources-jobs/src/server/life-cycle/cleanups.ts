@@ -1,11 +1,13 @@
 // A handler stores a clean-up before the effect that it undoes. When its job fails or is cancelled, all of them become jobs at
 // once, so that operators and backups see them. Each is held, as a delayed job without a date, until those before it have ended.
+// The next job with the key of their origin is blocked until they all have, so that they can't undo its work.
 
 import { TooLargeError } from '@copycat/protocol'
 import type { DatedPosition } from '@copycat/state-machine'
-import { maxCleanups, type StoredCleanup } from '../../formats/cleanup-records.ts'
+import { type AddedCleanup, maxCleanups, type StoredCleanup } from '../../formats/cleanup-records.ts'
 import { describeJob, type JobRecord, type JobSpec } from '../../formats/job-records.ts'
 import { move } from './move.ts'
+import { phaseOf } from './phases.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** What clean-ups use of `JobTransitions`. */
@@ -38,18 +40,35 @@ function unstore({ cleanups }: QueueState, { id }: JobRecord, step: string): boo
 /** Adds or drops the clean-ups of a job that has ended, and lets the next one start if the job is one itself. */
 export function settleCleanups(state: QueueState, transitions: HeldJobs, job: JobRecord, logEntry: DatedPosition): void {
   const { cleanups } = state
-  if (cleanups.isEmpty) return
-
   const stored = cleanups.storedBy(job.id).toArray()
   for (const { number } of stored) cleanups.unstore(job.id, number)
   if (job.state !== 'failed') cleanups.setUndone(job.id, undefined)
   if (job.state !== 'completed' && stored.length > 0) addCleanups(state, transitions, { origin: job, stored }, logEntry)
 
   const own = cleanups.addedAs(job.id)
-  if (own === undefined) return
+  if (own !== undefined) endCleanup(state, own, logEntry)
+}
 
-  cleanups.setAdded({ ...own, hasEnded: true })
-  startNextCleanup(state, own.origin, logEntry)
+/** Lets the next clean-up start, or after the last one, the next job with the key. */
+export function endCleanup(state: QueueState, cleanup: AddedCleanup, logEntry: DatedPosition): void {
+  setCleanup(state, { ...cleanup, hasEnded: true })
+  startNextCleanup(state, cleanup.origin, logEntry)
+}
+
+/** Stores a clean-up that is a job, and blocks or unblocks the job that has its origin's key. */
+export function setCleanup(state: QueueState, cleanup: AddedCleanup): void {
+  const { jobs, keys, ready, cleanups } = state
+  const { id, key, hasEnded } = cleanup
+  cleanups.setAdded(cleanup)
+  if (key === '') return
+
+  const successor = jobs.get(keys.ownerOf(key))
+  const isInLine = (): boolean => successor !== undefined && phaseOf(state, successor) === 'waiting'
+  const wasInLine = isInLine()
+  keys.setCleanup(key, id, !hasEnded)
+
+  if (wasInLine && !isInLine()) ready.remove(successor!)
+  if (!wasInLine && isInLine()) ready.add(successor!)
 }
 
 function addCleanups(
@@ -59,9 +78,13 @@ function addCleanups(
   logEntry: DatedPosition,
 ): void {
   const { jobs, cleanups, executor } = state
+  // A clean-up has no key, but its own clean-ups are part of its work.
+  const outer = cleanups.addedAs(origin.id)
+  const key = outer?.hasEnded === false ? outer.key : origin.spec.key
+
   for (const { step, spec } of stored.toReversed()) {
     const id = transitions.addHeld({ ...spec, traceContext: origin.spec.traceContext }, logEntry)
-    cleanups.setAdded({ id, origin: origin.id, step, hasEnded: false })
+    setCleanup(state, { id, origin: origin.id, step, key, hasEnded: false })
     executor.consumeStep()
   }
 

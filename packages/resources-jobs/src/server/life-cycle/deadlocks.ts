@@ -7,6 +7,8 @@ const maxSearchedJobs = 10_000
 
 /** What can't go on until a job has ended. */
 export interface Dependents {
+  /** Whether this is the job itself, or one that waits for it. */
+  has(id: number): boolean
   /** Whether no further job of this ordered group can start until then. */
   holds(group: string): boolean
   /** Whether the job is among its own dependents. */
@@ -45,5 +47,5 @@ export function dependentsOf(state: QueueState, start: JobRecord): Dependents {
     }
   }
 
-  return { holds: (name) => groups.has(name), isCyclic }
+  return { has: (id) => found.has(id), holds: (name) => groups.has(name), isCyclic }
 }

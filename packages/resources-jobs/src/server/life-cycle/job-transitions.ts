@@ -30,7 +30,7 @@ import { withoutHistory } from '../jobs/histories.ts'
 import { isHeldCleanup, settleCleanups, startNextCleanup } from './cleanups.ts'
 import { rewoundTo, withoutFailedSteps } from './rewinds.ts'
 import { closeMailbox, isBeingReplaced } from './unread-messages.ts'
-import { awaitsMissedTimers, findWaitEnd, leaveWait } from './wait-ends.ts'
+import { awaitsMissedTimers, findWaitEnd, leaveWait, withUnfinishedWait } from './wait-ends.ts'
 
 /** Milliseconds after which a job asks again, if its wait can't time out until the cluster has caught up on its timers. */
 // Decides replicated state.
@@ -112,6 +112,7 @@ export class JobTransitions {
       const ended = move(this.state, { ...job, token: Math.max(1, token) }, state, { time: logEntry.time, timeOfDay: job.since })
       if (state !== 'failed' && job.stepBytes !== 0 && this.state.has('histories')) this.state.histories.keep(ended)
       if (keyTtl > 0) keys.reserve(spec.key, id, logEntry.time + keyTtl)
+      settleCleanups(this.state, this, job, logEntry)
       this.endLinks(job, state as ChildEnd, logEntry)
       return
     }
@@ -157,7 +158,12 @@ export class JobTransitions {
     if (job === undefined && selector.id === 0 && selector.position === 0) keys.free(selector.key)
     if (job === undefined) return false
 
-    if (keys.ownerOf(job.spec.key) === job.id) keys.free(job.spec.key, job.state === 'active' ? job.id : undefined)
+    if (keys.ownerOf(job.spec.key) === job.id) {
+      const isActive = job.state === 'active'
+      keys.free(job.spec.key, isActive ? job.id : undefined)
+      // By the time it ends, other jobs may have taken the key and freed it again.
+      if (isActive && this.state.has('histories')) keys.failed.set(job.spec.key, job.id)
+    }
     if (hasEnded(job)) return false
 
     if (job.state === 'active') this.stop(job, 'cancel', logEntry)
@@ -303,13 +309,15 @@ export class JobTransitions {
   }
 
   /** Moves a job to a final state. */
-  end(job: JobRecord, state: 'completed' | 'failed' | 'cancelled', logEntry: DatedPosition): void {
+  end(ending: JobRecord, state: 'completed' | 'failed' | 'cancelled', logEntry: DatedPosition): void {
     const { jobs, keys, waiters, executor } = this.state
+    const job = state === 'cancelled' ? withUnfinishedWait(this.state, ending, logEntry.timeOfDay) : ending
     const { id, spec, error, output } = job
     const hasHistory = state !== 'failed' && job.stepBytes !== 0 && this.state.has('histories')
-    // `cancel` has freed the key already. A job that had failed before is the last owner only if the table still says so.
+    // `cancel` has freed the key already. A job that was active or had failed is the last owner only if the table still says so.
     const owner = keys.ownerOf(spec.key)
-    const isLastOwner = owner === id || (owner === 0 && hasHistory && spec.key !== '' && job.state !== 'failed')
+    const isJustFreed = owner === 0 && spec.key !== '' && job.state !== 'failed' && job.state !== 'active'
+    const isLastOwner = owner === id || (isJustFreed && hasHistory)
     if (isLastOwner && (hasHistory || state === 'failed') && this.state.has('workflows')) keys.failed.set(spec.key, id)
 
     let kept = job
@@ -321,6 +329,8 @@ export class JobTransitions {
     if (state === 'completed' && output !== '' && executor.isOverQuota) kept = { ...kept, error: resultDropped, output: '' }
 
     const isReplaced = state === 'cancelled' && isBeingReplaced(this.state, job)
+    // This comes first, so that the key's next job stays blocked.
+    if (!this.state.cleanups.isEmpty) settleCleanups(this.state, this, { ...kept, state }, logEntry)
     const stored = move(this.state, kept, state, logEntry)
     if (hasHistory) this.state.histories.keep(stored)
     this.state.tallies.onEnded(id)
@@ -346,13 +356,13 @@ export class JobTransitions {
   private endLinks(job: JobRecord, end: ChildEnd, logEntry: DatedPosition, isReplaced: boolean = false): void {
     const { families, waits } = this.state
     this.tellParent(job, end, logEntry)
-    settleCleanups(this.state, this, job, logEntry)
     this.state.jobs.steps.dropIndexOf(job.id)
     if (end === 'failed') return
 
     waits.delete(job)
     closeMailbox(this.state, job, isReplaced)
     families.release(job.id, end === 'cancelled')
+    if (end === 'cancelled') families.onCancelled(job.id)
   }
 
   private cancelChild(id: number, logEntry: DatedPosition): void {

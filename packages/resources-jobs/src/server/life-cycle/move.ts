@@ -61,10 +61,11 @@ function withdraw(queue: QueueState, job: JobRecord): void {
   scheduledJobs.delete(schedule, job.id)
 }
 
-function handOverKey({ jobs, keys, ready }: QueueState, ended: JobRecord, time: number): void {
+function handOverKey(queue: QueueState, ended: JobRecord, time: number): void {
+  const { jobs, keys, ready } = queue
   const id = keys.onJobEnded(ended, time)
   const successor = id === 0 ? undefined : jobs.get(id)
-  if (successor?.state === 'waiting') ready.add(successor)
+  if (successor !== undefined && phaseOf(queue, successor) === 'waiting') ready.add(successor)
 }
 
 /** How many of its group's slots a job takes. */

@@ -4,7 +4,7 @@ import type { QueueState } from '../queue-state.ts'
 
 /**
  * Where a job is in its life cycle. Phases follow from what is stored, and divide three of the states that users see:
- * - A waiting job is `blocked`, and so not in the line, while the job whose key it has taken is active.
+ * - A waiting job is `blocked`, and so not in the line, while the job whose key it has taken is active or is being cleaned up.
  * - A delayed job is `parked` if it waits for a message or for its children.
  * - An active job is `running`, or `stopping` once its worker was told to stop it.
  */

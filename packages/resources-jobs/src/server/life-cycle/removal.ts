@@ -23,9 +23,10 @@ export function forgetLinks(state: QueueState, job: JobRecord): void {
 
 /** Drops what revision 4 has added to a job, besides its steps. */
 export function forgetDetails(
-  { tallies, cleanups, histories, restarts }: QueueState,
+  { jobs, tallies, cleanups, histories, restarts }: QueueState,
   job: Pick<JobRecord, 'id' | 'position'>,
 ): void {
+  jobs.steps.forgetRewinds(job.id)
   tallies.remove(job.id)
   cleanups.remove(job.id)
   histories.remove(job)

@@ -20,6 +20,10 @@ const granularity = 1_000
 // Decides replicated state.
 const resultBudget = { perJob: 65_536, minCount: 1_000, overQuota: 1_048_576 }
 
+/** How many generations of cancelled descendants go before their ancestor. */
+// Decides replicated state.
+const maxGenerations = 100
+
 // Decides replicated state.
 const endedStates = ['completed', 'cancelled', 'failed'] as const
 
@@ -42,7 +46,7 @@ export function applyRetention(state: QueueState, timeOfDay: number, hasTime: Ha
         counters.dropped += 1
         counters.droppingSince ||= timeOfDay
       }
-      removeJob(state, job)
+      removeJob(state, name === 'cancelled' && expiry === 0 ? firstToGo(state, job) : job)
     }
   }
 
@@ -51,6 +55,17 @@ export function applyRetention(state: QueueState, timeOfDay: number, hasTime: Ha
   // An application that keeps no failed jobs at all needs no warning.
   if (settings.failedCount === 0 || jobs.count('failed') < settings.failedCount) counters.droppingSince = 0
   return next > Number.MAX_SAFE_INTEGER / 2 ? Infinity : Math.ceil(next / granularity) * granularity
+}
+
+/** A parent is cancelled before its descendants, but it leads to them and tells what has happened. So they go in its place. */
+function firstToGo({ jobs, families }: QueueState, oldest: JobRecord): JobRecord {
+  let { id } = oldest
+  for (let generation = 0; generation < maxGenerations; generation++) {
+    const child = families.firstCancelledChildOf(id)
+    if (child === undefined) break
+    id = child
+  }
+  return jobs.get(id)!
 }
 
 /** Whether the queue would remove results if it went over quota. No hook tells it when that happens. */

@@ -63,3 +63,22 @@ export function endWait({ jobs, mailboxes, waits }: QueueState, job: JobRecord, 
   if (message !== undefined) mailboxes.take(job.id, message)
   return jobs.steps.withSteps(job, [step])
 }
+
+/**
+ * Stores the wait in which a job is cancelled as a step without attempts, for its history. No handler will replay it.
+ * @returns the changed job, which the caller must store.
+ */
+export function withUnfinishedWait(state: QueueState, job: JobRecord, timeOfDay: number): JobRecord {
+  const { jobs, families, waits } = state
+  const wait = waits.get(job.id)
+  if (wait === undefined || !state.has('histories')) return job
+
+  // A wait for children is registered anew whenever its job asks.
+  const { lastWait } = families.of(job.id)
+  const startedAt = lastWait?.step === wait.step && lastWait.since !== 0 ? lastWait.since : wait.since
+  const note = { kind: wait.kind, startedAt, endedAt: Math.max(startedAt, timeOfDay), attempts: 0 }
+  const steps = [{ name: wait.step, value: '', next: '', note }]
+  if (jobs.steps.numberOf(job, wait.step) !== undefined || !jobs.steps.fits(job, steps)) return job
+
+  return { ...job, stepBytes: jobs.steps.append(job, steps) }
+}

@@ -19,7 +19,7 @@ import type { JobRecord } from '../../formats/job-records.ts'
 import { openEntry, type Optional } from '../../formats/open-records.ts'
 import type { Child, ChildEnd, Family, Parentage } from '../../formats/workflow-records.ts'
 import type { QueueRule } from '../../revisions.ts'
-import { type HasTime, prefixOf } from '../tables.ts'
+import { type HasTime, idMap, prefixOf } from '../tables.ts'
 import { ChildIndex } from './child-index.ts'
 
 /** Work on all children of one parent, which is done in slices. No job starts while there is any. */
@@ -86,6 +86,8 @@ export class Families {
   private readonly memberships = versionedMapOf(membershipField)
   /** By the id of the parent. */
   private readonly sweeps: NumberMap<Sweep> = new NumberMap(sweepField, { hash: hashRecord, bytes: () => 3 * recordBytes })
+  /** The cancelled children whose jobs the queue still has, keyed by the ids of the parent and the child. */
+  private readonly cancelled = idMap()
   readonly childIndex: ChildIndex = new ChildIndex()
   private readonly hasRule: (rule: QueueRule) => boolean
 
@@ -95,6 +97,10 @@ export class Families {
 
   get parts(): Snapshottable[] {
     return [this.families, this.children, this.parentages, this.memberships, this.sweeps]
+  }
+
+  get cancelledParts(): Snapshottable[] {
+    return [this.cancelled]
   }
 
   /** Derives what snapshots don't have. */
@@ -176,6 +182,11 @@ export class Families {
     }
   }
 
+  firstCancelledChildOf(parent: number): number | undefined {
+    const entry = this.cancelled.ceiling(parent)
+    return entry?.key === parent ? entry.value : undefined
+  }
+
   /** The jobs that have an unfinished child in a group. */
   *parentsIn(group: string): Generator<number, void, undefined> {
     const prefix = prefixOf(group)
@@ -209,6 +220,12 @@ export class Families {
     const child = this.childAt(parentage, id)!
     this.change(parentage, { ...child, group: '', state, error, output: state === 'completed' ? output : '' })
     return parent
+  }
+
+  /** Called for each job that is cancelled, also if its parent has forgotten it. */
+  onCancelled(id: number): void {
+    const parentage = this.parentages.get(id)
+    if (parentage !== undefined && this.hasRule('parentsGoLast')) this.cancelled.set(parentage.parent, id, id)
   }
 
   /** Makes a failed child unfinished again, unless its parent knows of the failure. */
@@ -251,7 +268,9 @@ export class Families {
 
   /** Called when a job is removed. */
   remove(id: number, writesOff?: Horizon): void {
-    this.childIndex.onChange(id, this.parentages.delete(id), undefined)
+    const parentage = this.parentages.delete(id)
+    if (parentage !== undefined) this.cancelled.delete(parentage.parent, id)
+    this.childIndex.onChange(id, parentage, undefined)
     if (this.families.delete(id)?.isReleased === false) this.startSweep(id, { cancels: false, forgets: true }, writesOff)
   }
 

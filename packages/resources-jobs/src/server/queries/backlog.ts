@@ -42,7 +42,9 @@ function oldestFirst({ groupLimits }: QueueState, jobs: readonly (JobRecord | un
 }
 
 /** The jobs that are next after those which occupy a group or a key. */
-function* blockedJobs({ jobs, keys }: QueueState): Generator<JobRecord | undefined, void, undefined> {
+function* blockedJobs({ jobs, keys, cleanups }: QueueState): Generator<JobRecord | undefined, void, undefined> {
+  for (const id of keys.cleanupsOf().take(maxBlockers)) yield jobs.get(keys.ownerOf(cleanups.addedAs(id)!.key))
+
   for (const name of ['active', 'retrying', 'delayed'] as const)
     for (const { spec, keepsGroup } of jobs.inState(name).take(maxBlockers)) {
       if (name !== 'active' && !keepsGroup) continue

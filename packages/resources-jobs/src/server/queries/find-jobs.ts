@@ -118,7 +118,12 @@ function labelsOf(queue: QueueState, job: JobRecord): WorkflowLabels {
 
 export function selectJob(queue: QueueState, request: JobRequest): LinkedJob | undefined {
   const job = queue.select(request)
-  return job && withLinks(queue, job, false, request.steps)
+  if (job === undefined) return undefined
+
+  const linked = withLinks(queue, job, false, request.steps)
+  const { firstStep = 0, story: { failedStep = '' } = {} } = linked
+  const earlier = failedStep === '' ? noSteps : queue.jobs.steps.from(job, 0).take(firstStep)
+  return earlier.some(({ name }) => name === failedStep) ? { ...linked, isFailedStepEarlier: true } : linked
 }
 
 function detailsOf(queue: QueueState, job: JobRecord, window: StepWindow | undefined): DetailedJob {

@@ -132,6 +132,7 @@ function reasonToWait({ spec }: JobRecord, state: QueueState): string | undefine
   if (workers.nextFor(spec.name) === undefined) return `all workers for ${describeJobs(spec.name)} are busy`
   if (jobs.count('active') >= settings.globalConcurrency) return 'the queue is at its globalConcurrency'
   if (ready.isBusy(spec.group)) return 'its group is at its concurrency limit'
+  if (keys.hasCleanups(spec.key)) return 'the clean-ups of an earlier job with the same key have not ended'
   if (keys.isBlocked(spec.key)) return 'an earlier job with the same key is still active'
   return undefined
 }

@@ -25,13 +25,17 @@ export function registerQueries(state: QueueState, attempts: Attempts): void {
     return job?.stop === '' && attempts.fitsAssignment(job) ? attempts.assignmentOf(job, timeOfDay) : undefined
   })
   executor.register(ReadSteps, ({ operation, timeOfDay }) => {
-    const { id, token, from } = stepPageInput.accept(operation.input, executor.active.revision)
+    const { id, token, from, edition: known } = stepPageInput.accept(operation.input, executor.active.revision)
     const job = token === 0 ? jobs.get(id) : state.activeJob({ id, token })
     if (job === undefined || (token !== 0 && job.stop !== '')) return undefined
 
-    const page = { steps: jobs.steps.pageOf(job, from), count: jobs.steps.countOf(job), restarts: state.restarts.get(id) ?? 0 }
-    if (token === 0 || from > 0) return page
-    return { ...page, assignment: attempts.assignmentOf(job, timeOfDay, noSteps), reached: attempts.reachedBy(job) }
+    const restarts = state.restarts.get(id) ?? 0
+    const edition = restarts + jobs.steps.rewindsOf(id)
+    const first = known === undefined || known === edition ? from : 0
+    const page = { steps: jobs.steps.pageOf(job, first), count: jobs.steps.countOf(job), restarts }
+    if (token === 0 || (from > 0 && known === undefined)) return page
+
+    return { ...page, assignment: attempts.assignmentOf(job, timeOfDay, noSteps), reached: attempts.reachedBy(job), edition }
   })
   executor.register(ReadAttempts, ({ operation, session }) => {
     const worker = workers.find(operation.input)

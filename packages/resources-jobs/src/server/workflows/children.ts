@@ -152,9 +152,16 @@ export class Children {
 
     const { key } = parent.spec
     if (key !== '' && inputs.some(({ spec }) => spec.key === key)) refuse(`it has the key of its parent, '${key}'`)
-    if (inputs.every(({ spec }) => spec.group === '')) return
+
+    const { jobs, keys } = this.state
+    const cleanedKeys = new Set(inputs.map(({ spec }) => spec.key).filter((each) => keys.hasCleanups(each)))
+    if (cleanedKeys.size === 0 && inputs.every(({ spec }) => spec.group === '')) return
 
     const dependents = dependentsOf(this.state, parent)
+    const isStuck = (id: number): boolean => dependents.has(id) || dependents.holds(jobs.get(id)?.spec.group ?? '')
+    const stuckKey = cleanedKeys.values().find((each) => keys.cleanupsOf(each).some(isStuck))
+    if (stuckKey !== undefined) refuse(`its key '${stuckKey}' waits for a clean-up that can't end before its parent`)
+
     const blocked = inputs.find(({ spec }) => dependents.holds(spec.group))
     if (blocked !== undefined)
       refuse(`its ordered group '${blocked.spec.group}' is held by its parent, or by a job that waits for its parent`)
