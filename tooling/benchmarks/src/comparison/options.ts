@@ -59,6 +59,7 @@ export function parseOptions(args: readonly string[]): Options {
   const [against, plot] = [values.against, values.plot].map((file) => (file === undefined ? undefined : path.resolve(root, file)))
   if (against !== undefined && !existsSync(path.join(against, 'packages/core/dist')))
     throw new Error(`${against} is no built checkout of Copycat`)
+  if (against !== undefined && plot !== undefined) throw new Error('the plot has no room for a second checkout')
 
   const isQuick = values.quick ?? false
   const figures = countOf('figures', values.figures) ?? (isQuick ? 1 : undefined)
