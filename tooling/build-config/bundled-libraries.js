@@ -8,6 +8,7 @@ import path from 'node:path'
  * @type {Readonly<Record<string, readonly string[]>>}
  */
 export const bundledLibraries = {
+  'transport-stream': ['@exodus/bytes'],
   serializer: ['msgpackr'],
   'transport-tcp': ['asn1js'],
   'transport-ws': ['@noble/hashes'],

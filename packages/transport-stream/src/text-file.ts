@@ -1,18 +1,12 @@
 import { unlessSecret } from '@copycat/utils'
+import { legacyHookDecode } from '@exodus/bytes/encoding-browser.js'
 
 /**
  * Decodes a file of secrets, certificates or settings: as UTF-8, or as its byte order mark says. Its lines end with LF.
  * @experimental
  */
 export function decodeTextFile(bytes: Uint8Array): string {
-  // The decoder drops the mark of its own encoding.
-  return new TextDecoder(encodingOf(bytes)).decode(bytes).replace(/\r\n?/g, '\n')
-}
-
-function encodingOf([first, second]: Uint8Array): string {
-  if (first === 0xff && second === 0xfe) return 'utf-16le'
-  if (first === 0xfe && second === 0xff) return 'utf-16be'
-  return 'utf-8'
+  return legacyHookDecode(bytes, 'utf-8').replace(/\r\n?/g, '\n')
 }
 
 /**
