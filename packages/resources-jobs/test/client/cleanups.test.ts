@@ -66,6 +66,17 @@ describe('clean-ups', () => {
     expect(shop.cluster.warnings).toEqual([expect.stringContaining("no clean-up 'fligth clean-up'")])
   })
 
+  it('run once their job has left the line, if that has a key and is cancelled while it is waiting', async () => {
+    const { queue, id, log, job, calls } = await book(waitToGo, { key: 'trip' })
+    await queue.pause()
+    await queue.send(id, 'go')
+
+    await queue.cancel(id)
+
+    expect({ state: (await job()).state, log }).toEqual({ state: 'cancelled', log: undone })
+    expect(calls.filter((data) => data === 'root')).toHaveLength(1)
+  })
+
   it('start only after the last attempt has ended', async () => {
     const end = Promise.withResolvers<void>()
     const { queue, id } = await book(() => end.promise)

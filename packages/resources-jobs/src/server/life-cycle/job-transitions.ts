@@ -329,9 +329,13 @@ export class JobTransitions {
     if (state === 'completed' && output !== '' && executor.isOverQuota) kept = { ...kept, error: resultDropped, output: '' }
 
     const isReplaced = state === 'cancelled' && isBeingReplaced(this.state, job)
-    // This comes first, so that the key's next job stays blocked.
-    if (!this.state.cleanups.isEmpty) settleCleanups(this.state, this, { ...kept, state }, logEntry)
+
+    // Clean-ups block the key. That must happen before an active job hands it over, but after a waiting job has left the line.
+    const hasCleanups = !this.state.cleanups.isEmpty
+    if (hasCleanups && job.state === 'active') settleCleanups(this.state, this, { ...kept, state }, logEntry)
     const stored = move(this.state, kept, state, logEntry)
+    if (hasCleanups && job.state !== 'active') settleCleanups(this.state, this, stored, logEntry)
+
     if (hasHistory) this.state.histories.keep(stored)
     this.state.tallies.onEnded(id)
     waiters.onJobEnded(id, { state, error, output })
