@@ -35,7 +35,7 @@ export class WatchedSessions {
 
   /** The resource is new, or about to change. */
   invalidate(resource: ManagedResource): void {
-    if (resource.executor?.hooks.listsOwners !== true || this.changed.has(resource)) return
+    if (resource.executor?.hooks.listsOwners !== true) return
 
     this.forgetAnswer(resource)
     this.changed.add(resource)
