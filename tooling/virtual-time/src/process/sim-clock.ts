@@ -15,6 +15,8 @@ export class SimClock {
    * because the code itself executes instantly.
    */
   busyUntil = 0
+  /** The pending timers. Each is called when the clock gets faster, because it would otherwise fire late. */
+  readonly onFaster: Set<() => void> = new Set()
   private readonly scheduler: Scheduler
 
   constructor(scheduler: Scheduler) {
@@ -37,9 +39,12 @@ export class SimClock {
 
   /** Changes the rate from now on; the monotonic clock neither jumps nor goes back. */
   setRate(rate: number): void {
+    const isFaster = rate > this.rate
     this.base = this.monotonic()
     this.since = this.now
     this.rate = rate
+
+    if (isFaster) for (const hasten of this.onFaster) hasten()
   }
 
   /** Virtual microseconds until the monotonic clock shows `at`, if its rate does not change. */

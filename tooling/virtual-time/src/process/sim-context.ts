@@ -92,7 +92,17 @@ class SimTimer implements Timer {
   private readonly due = (): void => {
     // The clock's rate may have changed since the timer was set. If it fires too early, set it again.
     if (this.process.clock.monotonic() < this.at && this.process.clock.microsUntil(this.at) >= 1) this.event = this.arm()
-    else this.callback?.()
+    else {
+      this.process.clock.onFaster.delete(this.hasten)
+      this.callback?.()
+    }
+  }
+  private readonly hasten = (): void => {
+    // A timer that is due already waits for the end of a pause, and keeps its place there.
+    if (this.event.time <= this.process.scheduler.now) return
+
+    this.event.isCancelled = true
+    this.event = this.arm()
   }
 
   constructor(process: SimProcess, at: number, callback: () => void) {
@@ -100,12 +110,14 @@ class SimTimer implements Timer {
     this.at = at
     this.callback = callback
     this.event = this.arm()
+    process.clock.onFaster.add(this.hasten)
   }
 
   /** The event stays in the queue until its time. Drop the callback now, so that it can be collected. */
   cancel(): void {
     this.event.isCancelled = true
     this.callback = undefined
+    this.process.clock.onFaster.delete(this.hasten)
   }
 
   private arm(): SimEvent {

@@ -68,6 +68,7 @@ export class SimProcess {
     this.resumedAt = this.clock.monotonic()
     this.callsLeft = Infinity
     this.deferred = []
+    this.clock.onFaster.clear()
   }
 
   /** Kills the process immediately. No further callback runs, and code after an `await` can have no effect. */

@@ -226,6 +226,21 @@ describe('SimClock', () => {
     expect(firedAt).toBeGreaterThanOrEqual(149_999)
     expect(firedAt).toBeLessThan(150_100)
   })
+
+  it('runs a timer sooner once it is faster, but none of an earlier life', async () => {
+    const { scheduler, process, context } = startHost()
+    const fired: number[] = []
+    context.timer(context.monotonic() + 100, () => fired.push(-1))
+    process.kill()
+
+    const next = SimContext.start(process, silentLogger)
+    next.timer(next.monotonic() + 100, () => fired.push(scheduler.now))
+    await scheduler.run(50_000)
+    process.clock.setRate(2)
+    await scheduler.run(1_000_000)
+
+    expect(fired).toEqual([75_000])
+  })
 })
 
 describe('forbidAmbientCalls', () => {
