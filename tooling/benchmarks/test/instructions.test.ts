@@ -39,6 +39,14 @@ fn=v8::internal::Runtime_OptimizeTurbofanEager(int, unsigned long*)
 
 fn=node::ReallyExit(v8::FunctionCallbackInfo<v8::Value> const&)
 0 500
+
+fn=v8::internal::MinorGCJob::Task::RunInternal()
+cfn=v8::internal::Heap::PerformGarbageCollection(v8::internal::GarbageCollector)
+calls=1 0
+0 300
+
+fn=v8::internal::Heap::PerformGarbageCollection(v8::internal::GarbageCollector)
+0 300
 `
 
 const code = new CodeMap(`1000 80 JS:^collected node:fs:1:1
@@ -46,10 +54,11 @@ const code = new CodeMap(`1000 80 JS:^collected node:fs:1:1
 2000 40 JS:*'deliver file:///checkout/packages/transport-local/dist/index.js:5:3
 `)
 
-it('charges native code to its caller, and keeps the simulation, the compiler and the exit out of the product', () => {
+it('charges native code to its caller, and keeps simulation, collector, compiler and exit out of the product', () => {
   expect(breakDown(parseCallgrind(counts), (address) => code.functionAt(address))).toEqual({
     product: 143,
     simulation: 27,
+    collector: 300,
     compiler: 1000,
     functions: new Map([
       ['append packages/raft/dist/index.js:12', 103],

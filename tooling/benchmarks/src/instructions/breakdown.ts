@@ -2,10 +2,12 @@ import type { FunctionCost } from './callgrind-file.ts'
 
 /** Where the instructions of a run went. A function is charged with the built-in and native code that it calls. */
 export interface Breakdown {
-  /** Copycat and the workload, with Node.js and its garbage collector. */
+  /** Copycat and the workload, with Node.js. */
   readonly product: number
   /** The simulated network, disk and clock. */
   readonly simulation: number
+  /** It varies by a factor of ten, depending on whether a full collection falls into the window. */
+  readonly collector: number
   /** A process that runs for long hardly compiles, so this is only what the warm-up has left. */
   readonly compiler: number
   /** The cost of each function of the product. What it spends in a function of C++ has an entry of its own. */
@@ -16,6 +18,7 @@ const simulatedCode = /packages\/(testing|transport-local)\/|memory-file-system/
 const compilerCode = /Runtime_(Optimize|Compile|StartMaglev|StartTurbofan|BytecodeBudget|NotifyDeoptimized)/
 /** It runs JavaScript, which is counted under its own name. */
 const microtaskLoop = /RunMicrotasks/
+const collectorCode = /^v8::internal::(Heap::PerformGarbageCollection|IncrementalMarking::Step)\(/
 const exit = /ReallyExit/
 
 const isAddress = (name: string): boolean => name.startsWith('0x')
@@ -31,6 +34,7 @@ export function breakDown(
   const functions = new Map<string, number>()
   let total = 0
   let simulation = 0
+  let collector = 0
   let compiler = 0
 
   function charge(name: string, count: number): void {
@@ -40,6 +44,8 @@ export function breakDown(
 
   for (const [address, { own, calls }] of costs) {
     total += own
+    for (const [callee, count] of calls) if (collectorCode.test(callee)) collector += count
+
     const name = isAddress(address) ? functionAt(Number(address)) : undefined
     if (name === undefined) continue
 
@@ -53,5 +59,5 @@ export function breakDown(
     }
   }
 
-  return { product: total - simulation - compiler, simulation, compiler, functions }
+  return { product: total - simulation - collector - compiler, simulation, collector, compiler, functions }
 }

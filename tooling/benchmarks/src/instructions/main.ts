@@ -15,10 +15,15 @@ const usage = `pnpm instructions [options] [${Object.keys(workloads).join('|')} 
 async function report(name: string, checkout: string | undefined, listed: number): Promise<number> {
   const { operations, countedCalls } = workloads[name]!
   const each = (instructions: number): string => whole(instructions / (operations * countedCalls))
-  const { product, simulation, compiler, functions } = await count(name, checkout === undefined ? [] : loadingFrom(checkout))
+  const { product, simulation, collector, compiler, functions } = await count(
+    name,
+    checkout === undefined ? [] : loadingFrom(checkout),
+  )
 
   const title = checkout === undefined ? name : `${name} in ${checkout}`
-  console.log(`${title}: ${each(product)} instructions, and ${each(simulation)} simulating, ${each(compiler)} compiling`)
+  const besides = `${each(simulation)} simulating, ${each(collector)} collecting garbage and ${each(compiler)} compiling`
+  console.log(`${title}: ${each(product)} instructions, besides ${besides}`)
+
   const costliest = [...functions].toSorted(([, a], [, b]) => b - a).slice(0, listed)
   for (const [label, instructions] of costliest) console.log(`${each(instructions).padStart(9)}  ${label}`)
 
