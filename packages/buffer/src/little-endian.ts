@@ -18,9 +18,12 @@ export function takeSafeInteger(bytes: Uint8Array, at: number): number {
   return joinHalves(takeUint32(bytes, at + 4), takeUint32(bytes, at), at)
 }
 
-/** @throws {RangeError} unless the value is from 0 to 2^53 - 1. */
+/**
+ * Writes into 8 bytes that are still zero, as those of a new array are.
+ * @throws {RangeError} unless the value is from 0 to 2^53 - 1.
+ */
 export function putSafeInteger(bytes: Uint8Array, at: number, value: number): void {
   checkSafeInteger(value)
   putUint32(bytes, at, value)
-  putUint32(bytes, at + 4, value / twoTo32)
+  if (value >= twoTo32) putUint32(bytes, at + 4, value / twoTo32)
 }

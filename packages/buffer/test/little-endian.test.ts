@@ -8,7 +8,7 @@ it('writes and reads the same bytes as a 64-bit integer of a DataView', async ()
 
   await fc.assert(
     fc.property(values, fc.nat(8), (value, at) => {
-      const bytes = new Uint8Array(16).fill(0xff)
+      const bytes = new Uint8Array(16).fill(0xff).fill(0, at, at + 8)
       const expected = bytes.slice()
       new DataView(expected.buffer).setBigUint64(at, BigInt(value), true)
 

@@ -30,8 +30,9 @@ export type { Filled } from './option-checks.ts'
 export { elapsedClockOf } from './elapsed-clock.ts'
 export type { ElapsedClock } from './elapsed-clock.ts'
 
-// The priority queue that orders timers.
+// Queues: the one that orders timers, and plain arrays.
 export { Heap } from './heap.ts'
+export { takeFirst } from './take-first.ts'
 
 // State that must exist only once, however many copies of a package are loaded.
 export { shareState } from './shared-state.ts'

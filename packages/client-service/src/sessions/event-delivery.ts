@@ -177,7 +177,7 @@ export class EventDelivery {
    * take turns.
    */
   deliver(): void {
-    if (this.isPaused) return
+    if (this.isPaused || this.ready.size === 0) return
 
     let left = buggify('event-delivery.short-turn') ? 1 : messagesPerTurn
     for (const outlet of this.ready) {

@@ -12,6 +12,7 @@ import {
 import { type Connection, retainBytes } from '@copycat/transport'
 import { assert, CopycatError, copyError } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
+import { takeFirst } from '@copycat/utils/internal'
 import { Frame, maxFrameBytes } from './frame.ts'
 import { readClocks } from '../clock-reading.ts'
 import { firstHeaderBytes, NumberedFrame } from './numbered-frame.ts'
@@ -189,7 +190,7 @@ export class CommandSender extends Sender<Frame> {
         return
       }
 
-      this.ready.shift()
+      takeFirst(this.ready)
       this.readyBytes -= frame.bytes
       const numbered = this.assignSequences(frame)
       if (numbered === undefined) continue

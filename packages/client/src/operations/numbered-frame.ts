@@ -32,7 +32,7 @@ export class NumberedFrame {
   /** Whether the frame also holds records of commands that were cancelled before it was sent. */
   private readonly hasGaps: boolean
   /** Error records that are sent instead of failed commands. They only consume the sequence numbers. */
-  private readonly refusals = new Map<FramedOperation, Uint8Array>()
+  private refusals: Map<FramedOperation, Uint8Array> | undefined
   /** Whether a server has refused the commands permanently. */
   isRefused = false
 
@@ -57,7 +57,7 @@ export class NumberedFrame {
    * @param acknowledgedSequence every result up to this sequence has reached the client.
    */
   writeHeaders(session: SessionId, acknowledgedSequence: number): void {
-    const content = this.frame.content()
+    const content = this.frame.memory
     const view = new DataView(content.buffer, content.byteOffset, content.length)
     const first = this.frame.operations[0]
 
@@ -71,9 +71,9 @@ export class NumberedFrame {
 
   /** The records of {@link operations}, as they are sent. */
   records(): readonly Uint8Array[] {
-    const content = this.frame.content()
-    return this.hasGaps || this.refusals.size > 0
-      ? this.places.map((place) => this.refusals.get(place) ?? content.subarray(place.start, place.end))
+    const content = this.frame.memory
+    return this.hasGaps || this.refusals !== undefined
+      ? this.places.map((place) => this.refusals?.get(place) ?? content.subarray(place.start, place.end))
       : [content.subarray(this.places[0]!.start, this.places.at(-1)!.end)]
   }
 
@@ -110,7 +110,7 @@ export class NumberedFrame {
    * no effect, unless a leader has already logged them.
    */
   cancelAbandoned(): void {
-    const abandoned = this.places.filter((place) => place.operation.isSettled && !this.refusals.has(place))
+    const abandoned = this.places.filter((place) => place.operation.isSettled && this.refusals?.has(place) !== true)
     if (abandoned.length === 0) return
 
     cover('numbered-frame.refuses-what-was-given-up')
@@ -118,8 +118,9 @@ export class NumberedFrame {
   }
 
   private replace(places: readonly FramedOperation[], error: CopycatError): void {
-    const content = this.frame.content()
+    const content = this.frame.memory
     const reason = encodeError(error)
+    this.refusals ??= new Map()
     for (const place of places) this.refusals.set(place, refuseRecord(content, place.start, reason))
   }
 }

@@ -195,8 +195,7 @@ export class QuerySender extends Sender<QueryFrame> {
 
   /** Writes the length of each query before it. */
   private finish(frame: QueryFrame): void {
-    const content = frame.content()
-    for (const { start, end } of frame.operations) putUint32(content, start, end - start - 4)
+    for (const { start, end } of frame.operations) putUint32(frame.memory, start, end - start - 4)
   }
 
   /** Sends the queries of the frame that somebody still waits for. */

@@ -1,6 +1,7 @@
 import { assert } from '@copycat/utils'
 import type { LogIndex } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
+import { takeFirst } from '@copycat/utils/internal'
 import type { Epoch, PersistId } from '../effects.ts'
 
 interface PendingPersist {
@@ -75,7 +76,7 @@ export class UnstableTail {
       done++
     }
 
-    if (done === 1) this.#pending.shift()
+    if (done === 1) takeFirst(this.#pending)
     else this.#pending.splice(0, done)
     this.#durableId = id
     return true

@@ -1,5 +1,6 @@
 import { assert } from '@copycat/utils'
 import type { LogIndex } from '@copycat/utils'
+import { takeFirst } from '@copycat/utils/internal'
 import type { RaftCoreOptions } from '../options.ts'
 
 /** How much a follower may leave unanswered. */
@@ -35,7 +36,7 @@ export class InFlightWindow {
   /** Removes the requests that end at or before `index`, because acknowledgements are cumulative. */
   freeThrough(index: LogIndex): void {
     while (this.count > 0 && this.#requests[0]!.through <= index) {
-      const request = this.#requests.shift()!
+      const request = takeFirst(this.#requests)!
       this.#bytes -= request.bytes
     }
   }

@@ -3,6 +3,7 @@ import type { Block, HardState } from '@copycat/raft-types'
 import type { Log, MemberStorage } from '@copycat/storage'
 import type { Context } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
+import { takeFirst } from '@copycat/utils/internal'
 import type { MetricsRecorder } from '../base/metrics-recorder.ts'
 import type { Applier } from './applier.ts'
 import type { Driver } from './driver.ts'
@@ -101,7 +102,7 @@ export class Persister {
       return
     }
 
-    const start = this.starts.shift()!
+    const start = takeFirst(this.starts)!
     this.metrics.recordDuration('sync', start)
     this.measure(start, this.context.monotonic())
     this.driver.handlePersisted(effect)
