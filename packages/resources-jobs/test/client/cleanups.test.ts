@@ -154,6 +154,10 @@ describe('clean-ups', () => {
 
 describe("the next job with the key of the clean-ups' origin", () => {
   const key = 'trip'
+  const replaceWithChild = async (job: Job<string>): Promise<void> => {
+    await job.addChildren('again', [{ data: 'next', key, onDuplicate: 'replace' }])
+    await job.waitForChildren('all')
+  }
 
   it.each(['cancel', 'replace', 'failure'])('starts after the last of them, following a %s', async (how) => {
     const { shop, queue, id, log, job } = await book(how === 'failure' ? giveUp : waitToGo, { key }, 'stuck')
@@ -170,12 +174,12 @@ describe("the next job with the key of the clean-ups' origin", () => {
     expect(log).toEqual(['flight', 'hotel', 'stuck', 'cancel flight', 'next'])
   })
 
-  it('waits for the old attempt and then for them, also in their ordered group', async () => {
+  it('waits for the old attempt and then for them, also in their limited group', async () => {
     const log: string[] = []
     const end = Promise.withResolvers<void>()
     const root = (job: Job<string>) => job.addCleanup('undo', { data: 'undo', group: 'a' }).then(() => end.promise)
     const { queue, id, job } = await startWorkflow(root, { key, group: 'a' }, ({ data }) => log.push(data))
-    await queue.configure({ orderedGroups: true })
+    await queue.configure({ groupConcurrency: 1 })
     await job()
     await queue.cancel(id)
     await queue.add('next', { key, group: 'a' })
@@ -184,6 +188,32 @@ describe("the next job with the key of the clean-ups' origin", () => {
     await job()
 
     expect(log).toEqual(['undo', 'next'])
+  })
+
+  it.each(['before', 'after'])('keeps its place in a group that is ordered %s it is added', async (when) => {
+    const { queue, log, job } = await book(waitToGo, { key, group: 'a' }, 'stuck')
+    await queue.pause()
+    await queue.configure({ orderedGroups: when === 'before' })
+    await queue.add('first', { key, group: 'a', onDuplicate: 'replace' })
+    await queue.configure({ orderedGroups: true })
+    await queue.add('second', { group: 'a' })
+
+    await job()
+
+    expect(log.slice(2)).toEqual(['first', 'second'])
+  })
+
+  it.each([undefined, 'a'])('waits in the group %s, which is not ordered', async (group) => {
+    const { queue, log, job } = await book(giveUp, { key }, 'stuck')
+    await queue.pause()
+    await queue.configure({ orderedGroups: true })
+    await queue.add('next', { key, group })
+    await queue.configure({ orderedGroups: group === undefined })
+
+    await queue.send((await job()).cleanups![0]!.id!, 'go')
+    await job()
+
+    expect(log.slice(2)).toEqual(['stuck', 'cancel flight', 'next'])
   })
 
   it.each(['fail', 'cancel'])("starts if one of them ends by '%s', and isn't held back by its retry", async (end) => {
@@ -219,13 +249,29 @@ describe("the next job with the key of the clean-ups' origin", () => {
     expect(log).toEqual(['inner', 'next'])
   })
 
-  it('is refused as a child of one of them, for which it would wait', async () => {
+  it("doesn't wait as a child of one of them", async () => {
     const root = (job: Job<string>) => job.addCleanup('undo', { data: 'undo' }).then(giveUp)
-    const { job } = await startWorkflow(root, { key }, (undo) => undo.addChildren('again', [{ data: 'next', key }]))
+    const { job } = await startWorkflow(root, { key }, (other) => other.data === 'undo' && replaceWithChild(other))
 
     const cleanup = await job((await job()).cleanups![0]!.id)
 
-    expect(cleanup).toMatchObject({ state: 'failed', error: { message: expect.stringContaining("its key 'trip' waits for") } })
+    expect(cleanup.state).toBe('completed')
+  })
+
+  it("doesn't wait as a child whose parent holds their ordered group", async () => {
+    const root = (job: Job<string>) => job.addCleanup('undo', { data: 'undo', group: 'a' }).then(() => waitToGo(job))
+    const { queue, calls, job } = await startWorkflow(
+      root,
+      { key },
+      (other) => other.data === 'parent' && replaceWithChild(other),
+    )
+    await queue.configure({ orderedGroups: true })
+    await job()
+
+    await queue.add('parent', { group: 'a' })
+    await job()
+
+    expect(calls).toEqual(['root', 'parent', 'next', 'parent', 'undo'])
   })
 })
 

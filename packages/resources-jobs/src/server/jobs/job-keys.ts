@@ -71,18 +71,18 @@ export class JobKeys {
     return this.entryOf(spec.key).predecessor === id
   }
 
-  /** Whether the job that owns this key must not start yet, because a previous owner is still active or being cleaned up. */
+  /** Whether the job that owns this key must not start yet, because the key's previous owner is still active. */
   isBlocked(key: string): boolean {
-    return this.entryOf(key).predecessor !== 0 || this.hasCleanups(key)
+    return this.entryOf(key).predecessor !== 0
   }
 
   hasCleanups(key: string): boolean {
     return this.cleanups.size > 0 && this.cleanups.first(prefixOf(key)) !== undefined
   }
 
-  /** The ids of the clean-ups that block a key. Without one, those of all keys. */
-  *cleanupsOf(key?: string): Generator<number, void, undefined> {
-    for (const [, id] of this.cleanups.entriesWithPrefix(key === undefined ? '' : prefixOf(key))) yield id
+  /** The ids of the clean-ups that block any key. */
+  *blockingCleanups(): Generator<number, void, undefined> {
+    for (const [, id] of this.cleanups.entries()) yield id
   }
 
   setCleanup(key: string, id: number, isBlocking: boolean): void {

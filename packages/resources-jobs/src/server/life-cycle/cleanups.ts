@@ -1,6 +1,7 @@
 // A handler stores a clean-up before the effect that it undoes. When its job fails or is cancelled, all of them become jobs at
 // once, so that operators and backups see them. Each is held, as a delayed job without a date, until those before it have ended.
-// The next job with the key of their origin is blocked until they all have, so that they can't undo its work.
+// The next job with the key of their origin is blocked until they all have, so that they can't undo its work. `awaitsCleanups`
+// has the exceptions.
 
 import { TooLargeError } from '@copycat/protocol'
 import type { DatedPosition } from '@copycat/state-machine'
@@ -57,18 +58,31 @@ export function endCleanup(state: QueueState, cleanup: AddedCleanup, logEntry: D
 
 /** Stores a clean-up that is a job, and blocks or unblocks the job that has its origin's key. */
 export function setCleanup(state: QueueState, cleanup: AddedCleanup): void {
-  const { jobs, keys, ready, cleanups } = state
+  const { keys, cleanups } = state
   const { id, key, hasEnded } = cleanup
   cleanups.setAdded(cleanup)
-  if (key === '') return
+  if (key !== '') changeBlocking(state, [keys.ownerOf(key)], () => keys.setCleanup(key, id, !hasEnded))
+}
 
-  const successor = jobs.get(keys.ownerOf(key))
-  const isInLine = (): boolean => successor !== undefined && phaseOf(state, successor) === 'waiting'
-  const wasInLine = isInLine()
-  keys.setCleanup(key, id, !hasEnded)
+/** For each clean-up that blocks a key, the id of the job that has this key now, or 0. */
+export function successorsOfCleanups({ keys, cleanups }: QueueState): IteratorObject<number, undefined> {
+  return keys.blockingCleanups().map((id) => keys.ownerOf(cleanups.addedAs(id)!.key))
+}
 
-  if (wasInLine && !isInLine()) ready.remove(successor!)
-  if (!wasInLine && isInLine()) ready.add(successor!)
+/** Makes a change that may decide whether these jobs await clean-ups, and takes them into or out of the line. */
+export function changeBlocking(state: QueueState, ids: Iterable<number>, change: () => void): void {
+  const { jobs, ready } = state
+  const affected = [...new Set(ids)].flatMap((id) => jobs.get(id) ?? [])
+  const isInLine = (job: JobRecord): boolean => phaseOf(state, job) === 'waiting'
+  const wasInLine = affected.map(isInLine)
+  change()
+
+  for (const [index, job] of affected.entries()) {
+    if (isInLine(job) === wasInLine[index]) continue
+
+    if (wasInLine[index]) ready.remove(job)
+    else ready.add(job)
+  }
 }
 
 function addCleanups(

@@ -1,4 +1,5 @@
 import type { JobRecord } from '../../formats/job-records.ts'
+import { successorsOfCleanups } from '../life-cycle/cleanups.ts'
 import type { NameMatcher } from '../name-matcher.ts'
 import type { QueueState } from '../queue-state.ts'
 
@@ -42,8 +43,9 @@ function oldestFirst({ groupLimits }: QueueState, jobs: readonly (JobRecord | un
 }
 
 /** The jobs that are next after those which occupy a group or a key. */
-function* blockedJobs({ jobs, keys, cleanups }: QueueState): Generator<JobRecord | undefined, void, undefined> {
-  for (const id of keys.cleanupsOf().take(maxBlockers)) yield jobs.get(keys.ownerOf(cleanups.addedAs(id)!.key))
+function* blockedJobs(state: QueueState): Generator<JobRecord | undefined, void, undefined> {
+  const { jobs, keys } = state
+  for (const id of successorsOfCleanups(state).take(maxBlockers)) yield jobs.get(id)
 
   for (const name of ['active', 'retrying', 'delayed'] as const)
     for (const { spec, keepsGroup } of jobs.inState(name).take(maxBlockers)) {

@@ -5,6 +5,7 @@ import { titleOf } from '../../job-search.ts'
 import { longestWaiting, longestWaitingByName } from './backlog.ts'
 import { failuresOf } from '../jobs/job-table.ts'
 import type { NameMatcher } from '../name-matcher.ts'
+import { awaitsCleanups } from '../life-cycle/phases.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** Milliseconds for which jobs may wait with no worker, or with no free concurrency slot, before `health()` reports it. */
@@ -125,14 +126,15 @@ function describeJobs(name: string): string {
 }
 
 /** Why a waiting job does not start. Undefined: a rate limit holds it back. */
-function reasonToWait({ spec }: JobRecord, state: QueueState): string | undefined {
+function reasonToWait(job: JobRecord, state: QueueState): string | undefined {
+  const { spec } = job
   const { jobs, keys, workers, ready, settings, groupLimits } = state
   if (spec.group !== '' && groupLimits.allowedStarts(spec.group) <= 0) return undefined
   if (!workers.hasRoom) return 'all workers are busy'
   if (workers.nextFor(spec.name) === undefined) return `all workers for ${describeJobs(spec.name)} are busy`
   if (jobs.count('active') >= settings.globalConcurrency) return 'the queue is at its globalConcurrency'
   if (ready.isBusy(spec.group)) return 'its group is at its concurrency limit'
-  if (keys.hasCleanups(spec.key)) return 'the clean-ups of an earlier job with the same key have not ended'
+  if (awaitsCleanups(state, job)) return 'the clean-ups of an earlier job with the same key have not ended'
   if (keys.isBlocked(spec.key)) return 'an earlier job with the same key is still active'
   return undefined
 }

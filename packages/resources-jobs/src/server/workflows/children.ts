@@ -6,6 +6,7 @@ import { endedBefore, horizonOf, type LastWait } from '../../formats/family-reco
 import { limits, unlimited } from '../../formats/fields.ts'
 import type { JobInput, JobRecord } from '../../formats/job-records.ts'
 import { type Child, unfinishedOf, workflowLimits } from '../../formats/workflow-records.ts'
+import { changeBlocking } from '../life-cycle/cleanups.ts'
 import { dependentsOf } from '../life-cycle/deadlocks.ts'
 import type { JobTransitions } from '../life-cycle/job-transitions.ts'
 import { move } from '../life-cycle/move.ts'
@@ -27,7 +28,7 @@ export class Children {
 
   /** Implements `AddChildren`. It adds all or none. */
   add(batch: InheritingBatch, logEntry: DatedPosition): boolean {
-    const { jobs, families } = this.state
+    const { jobs, keys, families } = this.state
     const parent = this.state.activeJob(batch)
     if (parent === undefined) return false
     if (jobs.steps.find(parent, batch.step) !== undefined) return true
@@ -48,7 +49,10 @@ export class Children {
       // The parent doesn't wait for a job that merely has the key, because that job may be waiting for the parent.
       const isChild = isNew || input.replaces
       const state = isChild ? 'unfinished' : 'duplicate'
-      families.add(parent.id, { id, key, group: isChild ? group : '', state, error: '', output: '' }, group !== own.spec.group)
+      const child: Child = { id, key, group: isChild ? group : '', state, error: '', output: '' }
+      const adopt = (): void => families.add(parent.id, child, group !== own.spec.group)
+      if (keys.hasCleanups(key)) changeBlocking(this.state, [id], adopt)
+      else adopt()
     }
     return true
   }
@@ -152,16 +156,9 @@ export class Children {
 
     const { key } = parent.spec
     if (key !== '' && inputs.some(({ spec }) => spec.key === key)) refuse(`it has the key of its parent, '${key}'`)
-
-    const { jobs, keys } = this.state
-    const cleanedKeys = new Set(inputs.map(({ spec }) => spec.key).filter((each) => keys.hasCleanups(each)))
-    if (cleanedKeys.size === 0 && inputs.every(({ spec }) => spec.group === '')) return
+    if (inputs.every(({ spec }) => spec.group === '')) return
 
     const dependents = dependentsOf(this.state, parent)
-    const isStuck = (id: number): boolean => dependents.has(id) || dependents.holds(jobs.get(id)?.spec.group ?? '')
-    const stuckKey = cleanedKeys.values().find((each) => keys.cleanupsOf(each).some(isStuck))
-    if (stuckKey !== undefined) refuse(`its key '${stuckKey}' waits for a clean-up that can't end before its parent`)
-
     const blocked = inputs.find(({ spec }) => dependents.holds(spec.group))
     if (blocked !== undefined)
       refuse(`its ordered group '${blocked.spec.group}' is held by its parent, or by a job that waits for its parent`)
