@@ -1,4 +1,5 @@
-import { putSafeInteger, putUint32, readSafeInteger } from '@copycat/buffer/internal'
+import { putSafeInteger, readSafeInteger } from '@copycat/buffer/internal'
+import { putUint32 } from '@copycat/utils/internal'
 import { type Consistency, consistencyFromByte, consistencyToByte } from './consistency.ts'
 import { ProtocolError } from './errors.ts'
 

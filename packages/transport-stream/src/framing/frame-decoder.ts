@@ -1,10 +1,10 @@
 import { TransportError } from '@copycat/transport'
 import { freeBytes } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
+import { takeUint32 } from '@copycat/utils/internal'
 import { type BatchTags, tagBytes } from './batch-tags.ts'
 import { maxBatchBytes, batchHeaderBytes, FrameKind, frameHeaderBytes } from './frame.ts'
 import type { Checksum } from './frame.ts'
-import { frameChecksum } from './frame-checksum.ts'
 
 /** Handles a frame. `body` is a view to which nothing writes again. */
 export type FrameSink = (kind: FrameKind, type: number, correlation: number, body: Uint8Array) => void
@@ -25,7 +25,6 @@ const maxTrustedBytes = 512 * 1024
 /** The frames from `offset` to `end` of a batch. */
 interface Batch {
   readonly bytes: Uint8Array
-  readonly view: DataView
   readonly offset: number
   readonly end: number
 }
@@ -43,7 +42,6 @@ export class FrameDecoder {
   private readonly maxBatchBytes: number
   private readonly sink: FrameSink
   private readonly header = new Uint8Array(tagBytes + 4)
-  readonly #headerView = new DataView(this.header.buffer)
   /** The bytes of an incomplete batch. While its header is incomplete, they are in `header`. */
   #partial: Uint8Array | undefined
   #partialLength = 0
@@ -131,11 +129,10 @@ export class FrameDecoder {
     if (copiedBytes === chunk.length || this.#stopped) return true
 
     let offset = copiedBytes
-    const view = new DataView(chunk.buffer, chunk.byteOffset, chunk.byteLength)
     while (!this.#stopped && !this.paused && chunk.length - offset >= this.#headerBytes) {
-      const total = this.#checkBatchHeader(view, offset)
+      const total = this.#checkBatchHeader(chunk, offset)
       if (chunk.length - offset < total) break
-      this.deliver(chunk, view, offset, offset + total)
+      this.deliver(chunk, offset, offset + total)
       offset += total
     }
     if (offset === chunk.length || this.#stopped) return false
@@ -158,7 +155,7 @@ export class FrameDecoder {
       this.#partialLength += offset
       if (this.#partialLength < this.#headerBytes) return offset
 
-      this.#partialTotal = this.#checkBatchHeader(this.#headerView, 0)
+      this.#partialTotal = this.#checkBatchHeader(this.header, 0)
       this.#partial = new Uint8Array(this.#capacityFor(Math.min(chunk.length, partialBytesAtOnce)))
       this.#partial.set(this.header.subarray(0, this.#headerBytes))
     }
@@ -193,15 +190,15 @@ export class FrameDecoder {
     const batch = this.#partial!
     this.#partial = undefined
     this.#partialLength = 0
-    this.deliver(batch, new DataView(batch.buffer, batch.byteOffset, batch.byteLength), 0, this.#partialTotal)
+    this.deliver(batch, 0, this.#partialTotal)
   }
 
   /**
    * Checks the header of the batch at `offset`.
    * @returns the length of the batch, including the header.
    */
-  #checkBatchHeader(view: DataView, offset: number): number {
-    const length = view.getUint32(offset + this.#headerBytes - 4, true)
+  #checkBatchHeader(bytes: Uint8Array, offset: number): number {
+    const length = takeUint32(bytes, offset + this.#headerBytes - 4)
     if (length > this.maxBatchBytes) {
       throw new TransportError(
         'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
@@ -219,35 +216,35 @@ export class FrameDecoder {
   }
 
   /** Delivers the frames of the batch from `start` to `end`. */
-  private deliver(bytes: Uint8Array, view: DataView, start: number, end: number): void {
+  private deliver(bytes: Uint8Array, start: number, end: number): void {
     if (this.tags?.isNext(bytes, start, end) === false)
       throw new TransportError(
         'COPYCAT_TRANSPORT_FRAME_INVALID',
         'frames have an invalid authentication tag: they were corrupted or forged in transit',
       )
-    if (this.tags === undefined && frameChecksum(this.checksum, bytes, start + 4, end, 0) !== view.getUint32(start, true)) {
+    if (this.tags === undefined && this.checksum(bytes.subarray(start + 4, end), 0) !== takeUint32(bytes, start)) {
       cover('frame-decoder.wrong-checksum')
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', 'the peer sent frames with an invalid checksum')
     }
 
-    this.#deliverFrames({ bytes, view, offset: start + this.#headerBytes, end })
+    this.#deliverFrames({ bytes, offset: start + this.#headerBytes, end })
   }
 
-  #deliverFrames({ bytes, view, offset: start, end }: Batch): void {
+  #deliverFrames({ bytes, offset: start, end }: Batch): void {
     const { sink } = this
     for (let offset = start; offset < end && !this.#stopped;) {
       if (this.paused) {
-        this.undelivered = { bytes, view, offset, end }
+        this.undelivered = { bytes, offset, end }
         return
       }
 
       const bodyOffset = offset + frameHeaderBytes
-      const next = bodyOffset + this.#checkFrameHeader(view, offset, end)
+      const next = bodyOffset + this.#checkFrameHeader(bytes, offset, end)
       this.frames += 1
       sink(
-        view.getUint8(offset + 4) as FrameKind,
-        view.getUint16(offset + 6, true),
-        view.getUint32(offset + 8, true),
+        bytes[offset + 4] as FrameKind,
+        bytes[offset + 6]! | (bytes[offset + 7]! << 8),
+        takeUint32(bytes, offset + 8),
         bytes.subarray(bodyOffset, next),
       )
       offset = next
@@ -258,9 +255,9 @@ export class FrameDecoder {
    * Checks the header of the frame at `offset`, which must end at or before `end`.
    * @returns the length of its body.
    */
-  #checkFrameHeader(view: DataView, offset: number, end: number): number {
+  #checkFrameHeader(bytes: Uint8Array, offset: number, end: number): number {
     const room = end - offset - frameHeaderBytes
-    const length = room < 0 ? 0 : view.getUint32(offset, true)
+    const length = room < 0 ? 0 : takeUint32(bytes, offset)
     if (length > room || room < 0)
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', 'the peer sent a frame that is longer than its batch')
     if (length > this.maxFrameBytes) {
@@ -270,8 +267,8 @@ export class FrameDecoder {
       )
     }
 
-    const kind = view.getUint8(offset + 4)
-    if (kind < FrameKind.request || kind > FrameKind.pong || view.getUint8(offset + 5) !== 0) {
+    const kind = bytes[offset + 4]!
+    if (kind < FrameKind.request || kind > FrameKind.pong || bytes[offset + 5] !== 0) {
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', `the peer sent a frame of unknown kind ${kind}`)
     }
     return length
