@@ -20,13 +20,20 @@ export function versionedMapOf<T>(field: FieldCodec<T>, codec: Partial<ValueCode
  * @experimental
  */
 export function hashRecord(value: unknown): number {
-  if (typeof value === 'string') return hashText(value, 8)
-  if (typeof value !== 'object') return value === undefined ? 0 : hashNumber(Number(value))
+  if (typeof value !== 'object') return hashPrimitive(value)
 
   let hash = 0
   for (const name in value) {
-    const part = hashRecord(value[name as never])
+    // V8 doesn't inline a recursive call.
+    const field: unknown = value[name as never]
+    const part = typeof field === 'object' ? hashRecord(field) : hashPrimitive(field)
     if (part !== 0) hash = (hash + mixHash(name.charCodeAt(0) + (name.length << 8), part)) | 0
   }
   return hash
+}
+
+function hashPrimitive(value: unknown): number {
+  if (typeof value === 'number') return hashNumber(value)
+  if (typeof value === 'string') return hashText(value, 8)
+  return value === undefined ? 0 : hashNumber(Number(value))
 }
