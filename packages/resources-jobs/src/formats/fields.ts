@@ -77,7 +77,7 @@ export const nameField: FieldCodec<string> = shortText(limits.nameBytes)
 /** Buffer that `encodeBorrowed` reuses, because allocating one would take longer than encoding a small job. */
 let scratch: HeapBuffer | undefined
 
-/** Encodes a value of at most some kilobytes. The bytes are valid only until the next call. */
+/** Encodes a value of at most some dozen kilobytes. The bytes are valid only until the next call. */
 export function encodeBorrowed<T>(field: FieldCodec<T>, value: T): Uint8Array {
   scratch ??= HeapBuffer.allocate(4_096)
   const out = scratch.clear()

@@ -67,29 +67,66 @@ export interface AttemptCounts {
   readonly failures: readonly number[]
 }
 
-const triedFields = { name: nameField, duration: countField }
-const endedFields = { ...triedFields, value: shortOpaque(limits.stepBytes), next: nameField, kind: stepKindField }
+// Every step passes through these codecs on each member. They are written out, because `recordField` is several times slower.
 
-export const stepOutcomesInput: OpenInput<StepOutcomes> = openInput<FirstOutcomes, StepEffects>(
-  recordField<FirstOutcomes>({
-    ...attemptFields,
-    steps: listField(recordField<EndedStep>(endedFields), stepLimits.count),
-    failed: listField(recordField<TriedStep>(triedFields), stepLimits.count),
-    seenCount: countField,
-    believesLast: flagField,
-  }),
-  {
-    culprit: { field: nameField, rule: 'histories' },
-    cleanup: { field: specField, rule: 'cleanups' },
-    withdrawn: { field: nameField, rule: 'cleanups' },
+const stepValueField = shortOpaque(limits.stepBytes)
+
+const endedStepField: FieldCodec<EndedStep> = {
+  write(out, { name, duration, value, next, kind }) {
+    out.writeString(name).writeVarint(duration)
+    stepValueField.write(out, value)
+    out.writeString(next)
+    stepKindField.write(out, kind)
   },
-)
+  read: (input) => ({
+    name: nameField.read(input),
+    duration: input.varint(),
+    value: stepValueField.read(input),
+    next: nameField.read(input),
+    kind: stepKindField.read(input),
+  }),
+}
 
-const countsField = recordField<AttemptCounts>({
-  attempt: countField,
-  maxAttempts: countField,
-  spared: countField,
-  failures: listField(countField, stepLimits.count),
+const endedStepsField = listField(endedStepField, stepLimits.count)
+const triedStepsField = listField(recordField<TriedStep>({ name: nameField, duration: countField }), stepLimits.count)
+
+const firstOutcomesField: FieldCodec<FirstOutcomes> = {
+  write(out, { id, token, steps, failed, seenCount, believesLast }) {
+    out.writeVarint(id).writeVarint(token)
+    endedStepsField.write(out, steps)
+    triedStepsField.write(out, failed)
+    out.writeVarint(seenCount)
+    flagField.write(out, believesLast)
+  },
+  read: (input) => ({
+    id: input.varint(),
+    token: input.varint(),
+    steps: endedStepsField.read(input),
+    failed: triedStepsField.read(input),
+    seenCount: input.varint(),
+    believesLast: flagField.read(input),
+  }),
+}
+
+const failuresField = listField(countField, stepLimits.count)
+
+const countsField: FieldCodec<AttemptCounts> = {
+  write(out, { attempt, maxAttempts, spared, failures }) {
+    out.writeVarint(attempt).writeVarint(maxAttempts).writeVarint(spared)
+    failuresField.write(out, failures)
+  },
+  read: (input) => ({
+    attempt: input.varint(),
+    maxAttempts: input.varint(),
+    spared: input.varint(),
+    failures: failuresField.read(input),
+  }),
+}
+
+export const stepOutcomesInput: OpenInput<StepOutcomes> = openInput<FirstOutcomes, StepEffects>(firstOutcomesField, {
+  culprit: { field: nameField, rule: 'histories' },
+  cleanup: { field: specField, rule: 'cleanups' },
+  withdrawn: { field: nameField, rule: 'cleanups' },
 })
 
 /** Like `SaveSteps`, and also counts failures. A repetition changes nothing. Returns undefined if the attempt has ended. */

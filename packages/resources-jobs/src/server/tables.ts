@@ -1,5 +1,5 @@
 import { countField, type FieldCodec, hashRecord, numberKey, NumberMap } from '@copycat/kit'
-import { hashNumber, VersionedMap } from '@copycat/state-machine'
+import { hashNumber, memoryOf, VersionedMap } from '@copycat/state-machine'
 
 /** Encodes a name as a key prefix. Its length comes first, so that the prefix of one name never matches the keys of another. */
 export function prefixOf(name: string): string {
@@ -11,9 +11,12 @@ export function idMap(): NumberMap<number> {
   return new NumberMap(countField, { hash: hashNumber, bytes: () => 0 })
 }
 
-/** A replicated map from numbers to strings or records. It uses the generic, slower hash, so it suits rarely changed tables. */
-export function recordMap<T>(field: FieldCodec<T>): NumberMap<T> {
-  return new NumberMap(field, { hash: hashRecord })
+/**
+ * A replicated map from numbers to strings or records. It uses the generic, slower hash, so it suits rarely changed tables.
+ * @param bytes estimates the memory of a value. The default walks its fields.
+ */
+export function recordMap<T>(field: FieldCodec<T>, bytes: (value: T) => number = memoryOf): NumberMap<T> {
+  return new NumberMap(field, { hash: hashRecord, bytes })
 }
 
 /** A sorted set of strings, for an index that follows from other tables, and so is never hashed or encoded. */

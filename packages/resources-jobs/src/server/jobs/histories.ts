@@ -63,7 +63,8 @@ export class Histories {
   keep(job: JobRecord): void {
     const { id, position, spec, stepBytes } = job
     const dataBytes = spec.data.length > maxKeptDataBytes ? spec.data.length : 0
-    const messageBytes = this.messagesOf(id).reduce((sum, message) => sum + bytesOfMessage(message), 0)
+    const messageBytes =
+      this.messages.size === 0 ? 0 : this.messagesOf(id).reduce((sum, message) => sum + bytesOfMessage(message), 0)
     const bytes = dataBytes + stepBytes + entryBytes * this.jobs.steps.countOf(job) + messageBytes
 
     this.kept.set(position, { id, bytes })

@@ -15,14 +15,18 @@ const maxPageBytes = 256 * 1024
 /** A job with fewer steps is searched one by one. */
 const minIndexedSteps = 32
 
+/** Estimated bytes of memory for a step without the characters of its strings, and for a note. */
+const rowBytes = 136
+const noteBytes = 148
+
 /** What the table needs to know of a job. `stepBytes` is 0 if it has no steps. */
 type StepOwner = Pick<JobRecord, 'id' | 'stepBytes'>
 
 /** The stored steps of all jobs. Those of one job have numbers from 0, without gaps. */
 export class StepTable {
   /** Keyed by job id and step number. */
-  private readonly rows: NumberMap<Step> = recordMap(stepField)
-  private readonly notes: NumberMap<StepNote> = recordMap(stepNoteField)
+  private readonly rows: NumberMap<Step> = recordMap(stepField, bytesOfStep)
+  private readonly notes: NumberMap<StepNote> = recordMap(stepNoteField, () => noteBytes)
   /** By job id, how often the job has forgotten its latest steps. It tells workers that their caches are outdated. */
   private readonly rewinds = idMap()
   /** By job id, the numbers of the job's first steps by their names. Searches fill it, and snapshots don't have it. */
@@ -109,9 +113,12 @@ export class StepTable {
 
   numberOf(job: StepOwner, name: string): number | undefined {
     const count = this.countOf(job)
-    const index = this.indexes.get(job.id) ?? { numbers: new Map<string, number>(), length: 0 }
-    if (count >= minIndexedSteps) this.indexes.set(job.id, index)
+    if (count < minIndexedSteps) {
+      for (let number = 0; number < count; number++) if (this.rows.get(job.id, number)!.name === name) return number
+      return undefined
+    }
 
+    const index = this.indexes.getOrInsertComputed(job.id, () => ({ numbers: new Map<string, number>(), length: 0 }))
     for (; index.length < count; index.length++)
       index.numbers.getOrInsert(this.rows.get(job.id, index.length)!.name, index.length)
     return index.numbers.get(name)
@@ -179,4 +186,9 @@ export class StepTable {
     }
     return bytes
   }
+}
+
+/** Names count double, because V8 may store them with two bytes per character. */
+function bytesOfStep({ name, value, next }: Step): number {
+  return rowBytes + value.length + 2 * (name.length + next.length)
 }

@@ -343,8 +343,11 @@ export class Families {
     const before = this.store(parentage, timeouts === undefined ? child : { ...child, timeouts })
     if (family === undefined || family.isReleased) return
 
+    const hadEnded = before !== undefined && before.state !== 'unfinished'
+    if (!hadEnded && child.state === 'unfinished') return
+
     const counts = { ...family }
-    if (before !== undefined && before.state !== 'unfinished') counts[before.state] = Math.max(0, counts[before.state] - 1)
+    if (hadEnded) counts[before.state] = Math.max(0, counts[before.state] - 1)
     if (child.state !== 'unfinished') counts[child.state] += 1
     this.families.set(parentage.parent, counts)
   }

@@ -1,8 +1,8 @@
-import { countField, encodeField, type NumberMap, recordField, RequestTable } from '@copycat/kit'
+import { countField, type NumberMap, recordField, RequestTable } from '@copycat/kit'
 import { QuotaError } from '@copycat/protocol'
 import type { ExecutorContext, Snapshottable } from '@copycat/state-machine'
 import type { SessionId } from '@copycat/utils'
-import { limits } from '../../formats/fields.ts'
+import { encodeBorrowed, limits } from '../../formats/fields.ts'
 import { type JobEnd, jobEndField } from '../../formats/job-records.ts'
 import { ended, largeResultEnd } from '../../formats/operations.ts'
 import type { HeldResults } from './held-results.ts'
@@ -19,15 +19,19 @@ interface Waiter {
 
 const waiterField = recordField<Waiter>({ session: countField, request: countField, id: countField, number: countField })
 
+/** Estimated bytes of memory for a waiter, and for an outcome without the characters of its error and its output. */
+const waiterBytes = 80
+const endBytes = 148
+
 /** The clients that wait for the ends of jobs. */
 export class ResultWaiters {
   private readonly bySession = new RequestTable<Waiter>()
   /** The waiters, keyed by job id and sequence number. */
-  private readonly byJob = recordMap(waiterField)
+  private readonly byJob = recordMap(waiterField, () => waiterBytes)
   /**
    * Job outcomes not yet sent to all waiters, by job id and sequence number. Copied, because the job may be removed or retried.
    */
-  private readonly unsent: NumberMap<JobEnd> = recordMap(jobEndField)
+  private readonly unsent: NumberMap<JobEnd> = recordMap(jobEndField, bytesOfEnd)
   private readonly nextNumber: () => number
   private readonly held: HeldResults
 
@@ -61,8 +65,10 @@ export class ResultWaiters {
 
   remove(session: SessionId, request: number): void {
     const waiter = this.bySession.get(session, request)
-    if (waiter === undefined) return
+    if (waiter !== undefined) this.delete(waiter)
+  }
 
+  private delete(waiter: Waiter): void {
     this.bySession.delete(waiter)
     this.byJob.delete(waiter.id, waiter.number)
     this.held.release(waiter.id, waiter.number)
@@ -113,8 +119,8 @@ export class ResultWaiters {
       else {
         const { session, request } = waiter
         const answer = isLarge(end) ? this.hold(waiter, end, time) : end
-        if (answer === end) this.remove(session, request)
-        sessions.get(session)?.publish(ended.of({ request, end: encodeField(jobEndField, answer) }))
+        if (answer === end) this.delete(waiter)
+        sessions.get(session)?.publish(ended.of({ request, end: encodeBorrowed(jobEndField, answer) }))
       }
     }
   }
@@ -122,4 +128,8 @@ export class ResultWaiters {
 
 function isLarge({ output }: JobEnd): boolean {
   return output.length > limits.resultBytes
+}
+
+function bytesOfEnd({ error, output }: JobEnd): number {
+  return endBytes + output.length + 2 * error.length
 }

@@ -88,11 +88,11 @@ export class Steps {
     }
     if (added.length + replacing.size === 0) return []
 
-    const grown = { ...job, stepBytes }
+    const grown = stepBytes === job.stepBytes ? job : { ...job, stepBytes }
     jobs.steps.check(grown, added, limits)
     for (const [number, step] of replacing) jobs.steps.put(job.id, number, step)
     jobs.set(jobs.steps.withSteps(grown, added))
-    return [...replacing.values(), ...added]
+    return replacing.size === 0 ? added : [...replacing.values(), ...added]
   }
 
   /** An unfollowed error gives way when another step follows it, or when its step succeeds after the attempt's timeout. */
