@@ -2,7 +2,7 @@
 
 // Conversions for hot paths that cannot afford a buffer object.
 export { latin1FromBytes, writeLatin1 } from './latin1.ts'
-export { putSafeInteger, takeSafeInteger } from './little-endian.ts'
+export { putSafeInteger, putUint32, takeSafeInteger, takeUint32 } from './little-endian.ts'
 export { readSafeInteger, writeSafeInteger } from './safe-integer.ts'
 
 // The base on which `@copycat/buffer-mapped` builds its buffers.

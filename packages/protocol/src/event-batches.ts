@@ -1,6 +1,5 @@
-import { putSafeInteger, takeSafeInteger } from '@copycat/buffer/internal'
+import { putSafeInteger, putUint32, takeSafeInteger, takeUint32 } from '@copycat/buffer/internal'
 import type { LogIndex, SessionId } from '@copycat/utils'
-import { putUint32, takeUint32 } from '@copycat/utils/internal'
 import { ProtocolError } from './errors.ts'
 
 /**

@@ -1,5 +1,4 @@
-import { putSafeInteger, readSafeInteger } from '@copycat/buffer/internal'
-import { putUint32 } from '@copycat/utils/internal'
+import { putSafeInteger, putUint32, readSafeInteger } from '@copycat/buffer/internal'
 import { type Consistency, consistencyFromByte, consistencyToByte } from './consistency.ts'
 import { ProtocolError } from './errors.ts'
 

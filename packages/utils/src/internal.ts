@@ -30,9 +30,6 @@ export type { Filled } from './option-checks.ts'
 export { elapsedClockOf } from './elapsed-clock.ts'
 export type { ElapsedClock } from './elapsed-clock.ts'
 
-// Numbers in the headers of messages.
-export { putUint32, takeUint32 } from './uint32.ts'
-
 // Queues: the one that orders timers, and plain arrays.
 export { Heap } from './heap.ts'
 export { takeFirst } from './take-first.ts'

@@ -1,5 +1,5 @@
+import { takeUint32 } from '@copycat/buffer/internal'
 import { commandFrameHeaderBytes, queryFrameHeaderBytes } from '@copycat/protocol/wire'
-import { takeUint32 } from '@copycat/utils/internal'
 
 /**
  * Reads the operation count from the last field of a frame's header, without validating the frame. It is capped at the frame's

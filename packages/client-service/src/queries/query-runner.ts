@@ -1,3 +1,4 @@
+import { takeUint32 } from '@copycat/buffer/internal'
 import { ApplicationError, Consistency } from '@copycat/protocol'
 import {
   encodeFailure,
@@ -12,7 +13,6 @@ import { DeferredQueryError, stopsServer } from '@copycat/state-machine/runtime'
 import type { Channel, Context, CopycatError, LogIndex, MemberId, SessionId } from '@copycat/utils'
 import { raftChannel } from '@copycat/utils/internal'
 import { TimeSlice } from '@copycat/utils/flow'
-import { takeUint32 } from '@copycat/utils/internal'
 import type { Caller } from '../auth/permissions.ts'
 import type { FairScheduler } from '../flow-control/fair-scheduler.ts'
 import type { ReadState } from '../interfaces/replicated-log.ts'

@@ -1,4 +1,5 @@
 import type { BufferOutput } from '@copycat/buffer'
+import { putUint32 } from '@copycat/buffer/internal'
 import { Consistency, OverloadedError } from '@copycat/protocol'
 import {
   decodeResults,
@@ -11,7 +12,6 @@ import {
 import { type Connection, retainBytes } from '@copycat/transport'
 import { CopycatError, type LogIndex } from '@copycat/utils'
 import { buggify, cover } from '@copycat/utils/instruments'
-import { putUint32 } from '@copycat/utils/internal'
 import type { CommandSender } from './command-sender.ts'
 import { Frame } from './frame.ts'
 import type { PendingOperation } from './pending-operation.ts'

@@ -1,9 +1,8 @@
-import { putSafeInteger, takeSafeInteger } from '@copycat/buffer/internal'
+import { putSafeInteger, putUint32, takeSafeInteger, takeUint32 } from '@copycat/buffer/internal'
 import type { AppendEntriesRequest, InstallSnapshotRequest, RaftMessage } from '@copycat/consensus'
 import { ProtocolError } from '@copycat/protocol'
 import type { Block, BlockKind } from '@copycat/raft-types'
 import { ConfigurationError } from '@copycat/utils'
-import { putUint32, takeUint32 } from '@copycat/utils/internal'
 import { decodeAckReport, encodeAckReport } from './ack-report.ts'
 import { ServerMessageType } from './server-message-type.ts'
 

@@ -1,7 +1,6 @@
 import { TransportError } from '@copycat/transport'
 import { freeBytes } from '@copycat/utils'
 import { cover } from '@copycat/utils/instruments'
-import { takeUint32 } from '@copycat/utils/internal'
 import { type BatchTags, tagBytes } from './batch-tags.ts'
 import { maxBatchBytes, batchHeaderBytes, FrameKind, frameHeaderBytes } from './frame.ts'
 import type { Checksum } from './frame.ts'
@@ -25,6 +24,7 @@ const maxTrustedBytes = 512 * 1024
 /** The frames from `offset` to `end` of a batch. */
 interface Batch {
   readonly bytes: Uint8Array
+  readonly view: DataView
   readonly offset: number
   readonly end: number
 }
@@ -42,6 +42,7 @@ export class FrameDecoder {
   private readonly maxBatchBytes: number
   private readonly sink: FrameSink
   private readonly header = new Uint8Array(tagBytes + 4)
+  readonly #headerView = new DataView(this.header.buffer)
   /** The bytes of an incomplete batch. While its header is incomplete, they are in `header`. */
   #partial: Uint8Array | undefined
   #partialLength = 0
@@ -129,10 +130,11 @@ export class FrameDecoder {
     if (copiedBytes === chunk.length || this.#stopped) return true
 
     let offset = copiedBytes
+    const view = new DataView(chunk.buffer, chunk.byteOffset, chunk.byteLength)
     while (!this.#stopped && !this.paused && chunk.length - offset >= this.#headerBytes) {
-      const total = this.#checkBatchHeader(chunk, offset)
+      const total = this.#checkBatchHeader(view, offset)
       if (chunk.length - offset < total) break
-      this.deliver(chunk, offset, offset + total)
+      this.deliver(chunk, view, offset, offset + total)
       offset += total
     }
     if (offset === chunk.length || this.#stopped) return false
@@ -155,7 +157,7 @@ export class FrameDecoder {
       this.#partialLength += offset
       if (this.#partialLength < this.#headerBytes) return offset
 
-      this.#partialTotal = this.#checkBatchHeader(this.header, 0)
+      this.#partialTotal = this.#checkBatchHeader(this.#headerView, 0)
       this.#partial = new Uint8Array(this.#capacityFor(Math.min(chunk.length, partialBytesAtOnce)))
       this.#partial.set(this.header.subarray(0, this.#headerBytes))
     }
@@ -190,15 +192,15 @@ export class FrameDecoder {
     const batch = this.#partial!
     this.#partial = undefined
     this.#partialLength = 0
-    this.deliver(batch, 0, this.#partialTotal)
+    this.deliver(batch, new DataView(batch.buffer, batch.byteOffset, batch.byteLength), 0, this.#partialTotal)
   }
 
   /**
    * Checks the header of the batch at `offset`.
    * @returns the length of the batch, including the header.
    */
-  #checkBatchHeader(bytes: Uint8Array, offset: number): number {
-    const length = takeUint32(bytes, offset + this.#headerBytes - 4)
+  #checkBatchHeader(view: DataView, offset: number): number {
+    const length = view.getUint32(offset + this.#headerBytes - 4, true)
     if (length > this.maxBatchBytes) {
       throw new TransportError(
         'COPYCAT_TRANSPORT_FRAME_TOO_LARGE',
@@ -216,35 +218,35 @@ export class FrameDecoder {
   }
 
   /** Delivers the frames of the batch from `start` to `end`. */
-  private deliver(bytes: Uint8Array, start: number, end: number): void {
+  private deliver(bytes: Uint8Array, view: DataView, start: number, end: number): void {
     if (this.tags?.isNext(bytes, start, end) === false)
       throw new TransportError(
         'COPYCAT_TRANSPORT_FRAME_INVALID',
         'frames have an invalid authentication tag: they were corrupted or forged in transit',
       )
-    if (this.tags === undefined && this.checksum(bytes.subarray(start + 4, end), 0) !== takeUint32(bytes, start)) {
+    if (this.tags === undefined && this.checksum(bytes.subarray(start + 4, end), 0) !== view.getUint32(start, true)) {
       cover('frame-decoder.wrong-checksum')
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', 'the peer sent frames with an invalid checksum')
     }
 
-    this.#deliverFrames({ bytes, offset: start + this.#headerBytes, end })
+    this.#deliverFrames({ bytes, view, offset: start + this.#headerBytes, end })
   }
 
-  #deliverFrames({ bytes, offset: start, end }: Batch): void {
+  #deliverFrames({ bytes, view, offset: start, end }: Batch): void {
     const { sink } = this
     for (let offset = start; offset < end && !this.#stopped;) {
       if (this.paused) {
-        this.undelivered = { bytes, offset, end }
+        this.undelivered = { bytes, view, offset, end }
         return
       }
 
       const bodyOffset = offset + frameHeaderBytes
-      const next = bodyOffset + this.#checkFrameHeader(bytes, offset, end)
+      const next = bodyOffset + this.#checkFrameHeader(view, offset, end)
       this.frames += 1
       sink(
-        bytes[offset + 4] as FrameKind,
-        bytes[offset + 6]! | (bytes[offset + 7]! << 8),
-        takeUint32(bytes, offset + 8),
+        view.getUint8(offset + 4) as FrameKind,
+        view.getUint16(offset + 6, true),
+        view.getUint32(offset + 8, true),
         bytes.subarray(bodyOffset, next),
       )
       offset = next
@@ -255,9 +257,9 @@ export class FrameDecoder {
    * Checks the header of the frame at `offset`, which must end at or before `end`.
    * @returns the length of its body.
    */
-  #checkFrameHeader(bytes: Uint8Array, offset: number, end: number): number {
+  #checkFrameHeader(view: DataView, offset: number, end: number): number {
     const room = end - offset - frameHeaderBytes
-    const length = room < 0 ? 0 : takeUint32(bytes, offset)
+    const length = room < 0 ? 0 : view.getUint32(offset, true)
     if (length > room || room < 0)
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', 'the peer sent a frame that is longer than its batch')
     if (length > this.maxFrameBytes) {
@@ -267,8 +269,8 @@ export class FrameDecoder {
       )
     }
 
-    const kind = bytes[offset + 4]!
-    if (kind < FrameKind.request || kind > FrameKind.pong || bytes[offset + 5] !== 0) {
+    const kind = view.getUint8(offset + 4)
+    if (kind < FrameKind.request || kind > FrameKind.pong || view.getUint8(offset + 5) !== 0) {
       throw new TransportError('COPYCAT_TRANSPORT_FRAME_INVALID', `the peer sent a frame of unknown kind ${kind}`)
     }
     return length
