@@ -118,7 +118,7 @@ export const jobAttempts: readonly Mutant[] = [
     bug: 'A worker that catches up does not stop the jobs that were cancelled.',
     caughtBy: ['job-signal'],
     profile: ['jobs'],
-    edits: [{ file: worker, replace: 'this.attempts.get(one.token)?.stop(one.stop)', by: '' }],
+    edits: [{ file: worker, replace: 'this.attempts.withToken(one.token)?.stop(one.stop)', by: '' }],
   },
   {
     name: 'report-not-retried',

@@ -37,7 +37,8 @@ export function bundle(entry: string, { mutant, edits: others = [], privatePrefi
       text,
       edits.filter((edit) => pathOf(edit) === file),
     )
-    return privatePrefix === undefined ? edited : edited.replace(/#([a-z]\w*)/g, `${privatePrefix}$1`)
+    // After a quote, `#` begins a subpath import.
+    return privatePrefix === undefined ? edited : edited.replace(/(?<!')#([a-z]\w*)/g, `${privatePrefix}$1`)
   }
 
   const key = JSON.stringify([entry, edits, privatePrefix])
