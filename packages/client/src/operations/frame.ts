@@ -14,6 +14,9 @@ const maxFrameCount = 512
 /** Largest single operation that a buffer can take, in bytes. */
 const maxBufferBytes = 64 * 1024 * 1024
 
+/** Placeholder bytes for the header, which is written when the frame is sent. */
+const padding = new Uint8Array(64)
+
 /** An operation and the position of its bytes in the frame. */
 export interface FramedOperation {
   readonly operation: PendingOperation
@@ -58,8 +61,7 @@ export class Frame {
   add(operation: PendingOperation, headerBytes: number, write: (out: HeapBuffer) => void, maxSize: number): void {
     const { position: start, bytes: memory } = this.out
     try {
-      // The header is written when the frame is sent. Writing its last byte makes the room for it.
-      this.out.skip(headerBytes - 1).writeUint8(0)
+      this.out.writeBytes(padding.subarray(0, headerBytes))
       write(this.out)
 
       const size = this.out.position - start - headerBytes
