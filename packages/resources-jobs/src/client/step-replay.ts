@@ -77,14 +77,16 @@ export class StepReplay {
     const { reached, maxSteps = limits.steps } = options
     this.job = job
     this.serializer = serializer
-    this.stored = new Map(
-      stored.map((step, position) => [step.name, { kind: step.next === '' ? 'return' : 'throw', stored: step, position }]),
-    )
+    // The marks of promotions aren't steps, and have the name that stands for no predecessor.
+    const outcomes = stored
+      .map((step, position): StoredOutcome => ({ kind: step.next === '' ? 'return' : 'throw', stored: step, position }))
+      .filter(({ stored: { name } }) => name !== wakeUpStep.name)
+    this.stored = new Map(outcomes.map((outcome) => [outcome.stored.name, outcome]))
     this.maxSteps = maxSteps
     this.reached = { name: reached, position: stored.length }
     this.count = stored.length
 
-    const positions = stored.flatMap(({ name }, position) => (name === wakeUpStep.name ? [] : [position]))
+    const positions = outcomes.map(({ position }) => position)
     this.progress = new ReplayProgress(reached === undefined ? positions : [...positions, stored.length])
 
     const lastWakeUp = stored.findLastIndex(({ name }) => name === wakeUpStep.name)
@@ -141,7 +143,7 @@ export class StepReplay {
     if (predecessor === undefined) return Math.min(position, this.highestRank)
 
     // The fraction keeps the errors after one step in their order.
-    return (this.stored.get(predecessor)?.position ?? -1) + (position + 1) / (this.stored.size + 1)
+    return (this.stored.get(predecessor)?.position ?? -1) + (position + 1) / (position + 2)
   }
 
   /** Called when the handler gets the value of a step. */

@@ -1,8 +1,9 @@
 import { Serializer } from '@copycat/serializer'
 import { expect, it } from 'vitest'
-import { StepReplay } from '../../src/client/step-replay.ts'
+import { withPredecessor } from '../../src/client/step-errors.ts'
+import { StepReplay, type StoredOutcome } from '../../src/client/step-replay.ts'
 import { limits } from '../../src/formats/fields.ts'
-import type { Step } from '../../src/formats/job-records.ts'
+import { type Step, wakeUpStep } from '../../src/formats/job-records.ts'
 
 const reserve: Step = { name: 'reserve', value: 'v', next: '' }
 const charge: Step = { name: 'charge', value: 'e', next: 'invoice' }
@@ -18,6 +19,21 @@ it.each([
   ['invoice', { kind: 'run' }],
 ])('decides about the step %s by what is stored', (name, decision) => {
   expect(replayOf(reserve, charge).decide(name)).toEqual(decision)
+})
+
+it.each([
+  ['', ['charge', 'reserve', 'pack']],
+  ['reserve', ['reserve', 'charge', 'pack']],
+  ['pack', ['reserve', 'pack', 'charge']],
+])('ranks an error right after its predecessor %j, however often the job was promoted', (predecessor, expected) => {
+  const [pack, nap] = ['pack', 'nap'].map((name) => ({ ...reserve, name }))
+  const replay = replayOf(wakeUpStep, nap!, wakeUpStep, reserve, pack!, wakeUpStep, charge)
+  const rankOf = (name: string) =>
+    replay.rankOf(replay.decide(name) as StoredOutcome, name === 'charge' ? withPredecessor('{}', predecessor) : undefined)
+
+  const ranked = ['reserve', 'pack', 'charge'].map((name) => ({ name, rank: rankOf(name) }))
+
+  expect(ranked.toSorted((one, other) => one.rank - other.rank).map(({ name }) => name)).toEqual(expected)
 })
 
 it('rejects a name that the attempt has used', () => {
