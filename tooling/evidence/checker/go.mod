@@ -2,4 +2,4 @@ module copycat/evidence/checker
 
 go 1.18
 
-require github.com/anishathalye/porcupine v1.0.3
+require github.com/anishathalye/porcupine v1.3.1
