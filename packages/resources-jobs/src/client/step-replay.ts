@@ -65,8 +65,6 @@ export class StepReplay {
   private lastInOrder = ''
   /** A plain step's error is stored only when it is followed, so it notes which step was {@link lastInOrder} when it failed. */
   private readonly predecessors = new Map<string, string>()
-  /** Of the stored steps that the handler has called. */
-  private highestRank = -1
 
   constructor(
     job: { readonly description: string },
@@ -129,20 +127,16 @@ export class StepReplay {
   }
 
   /**
-   * When a replay hands out a stored outcome.
+   * When a replay hands out a stored outcome. Undefined for an error that names no predecessor.
    * @param encoded the stored error, if it is one.
    */
-  rankOf({ position }: StoredOutcome, encoded?: string): number {
-    const rank = encoded === undefined ? position : this.rankOfError(position, predecessorOf(encoded))
-    this.highestRank = Math.max(this.highestRank, rank)
-    return rank
-  }
+  rankOf({ position }: StoredOutcome, encoded?: string): number | undefined {
+    if (encoded === undefined) return position
 
-  /** An error comes right after its predecessor. One that names none may have been stored late, so it overtakes later calls. */
-  private rankOfError(position: number, predecessor: string | undefined): number {
-    if (predecessor === undefined) return Math.min(position, this.highestRank)
+    const predecessor = predecessorOf(encoded)
+    if (predecessor === undefined) return undefined
 
-    // The fraction keeps the errors after one step in their order.
+    // An error comes right after its predecessor. The fraction keeps the errors after one step in their order.
     return (this.stored.get(predecessor)?.position ?? -1) + (position + 1) / (position + 2)
   }
 

@@ -31,7 +31,7 @@ it.each([
   const rankOf = (name: string) =>
     replay.rankOf(replay.decide(name) as StoredOutcome, name === 'charge' ? withPredecessor('{}', predecessor) : undefined)
 
-  const ranked = ['reserve', 'pack', 'charge'].map((name) => ({ name, rank: rankOf(name) }))
+  const ranked = ['reserve', 'pack', 'charge'].map((name) => ({ name, rank: rankOf(name)! }))
 
   expect(ranked.toSorted((one, other) => one.rank - other.rank).map(({ name }) => name)).toEqual(expected)
 })

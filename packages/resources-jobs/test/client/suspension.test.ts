@@ -269,22 +269,30 @@ describe('steps that run side by side', () => {
     expect({ state: (await job()).state, orders }).toEqual({ state: 'completed', orders: [expected, expected] })
   })
 
-  it('replay an error that names no predecessor no later than in the order of the calls', async () => {
-    const orders: string[][] = []
-    const { shop, job } = await startWorkflow(async ({ step, sleep }) => {
-      const order: string[] = []
+  it('replay in the order of their calls only beside an error that names no predecessor', async () => {
+    const orders: string[] = []
+    const { shop, queue, job } = await startWorkflow(async ({ step, sleep }) => {
+      const delay = (millis: number) => new Promise<void>((resolve) => queue['~context'].after(millis, resolve))
       const reason = 'declined' as unknown as Error
-      const charge = (name: string) => settled().then(() => (name === 'b' ? Promise.reject(reason) : undefined))
-      const run = (name: string) => step(name, () => charge(name)).finally(() => order.push(name))
+      let order = ''
+      const run = ([name, millis]: [string, number]) =>
+        step(name, () => delay(millis).then(() => (name === 'd' ? Promise.reject(reason) : undefined))).finally(
+          () => (order += name),
+        )
 
-      await Promise.allSettled(['b', 'c', 'd'].map(run))
+      for (const steps of [
+        { a: 20, b: 10 },
+        { c: 30, d: 10, e: 20 },
+        { f: 20, g: 10 },
+      ])
+        await Promise.allSettled(Object.entries(steps).map(run))
       orders.push(order)
       await sleep('nap', day)
     })
 
-    for (const millis of [0, 1, 2 * day]) await shop.pass(millis).then(() => job())
+    for (const millis of [0, ...Array<number>(10).fill(10), 2 * day]) await shop.pass(millis).then(() => job())
 
-    expect(orders.map((order) => order.join(''))).toEqual(['bcd', 'bcd'])
+    expect(orders).toEqual(['badecgf', 'bacdegf'])
   })
 
   it('replay such an error after the steps that were called and stored before it', async () => {
