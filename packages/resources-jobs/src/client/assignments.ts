@@ -1,12 +1,13 @@
 import type { Assignment, Step } from '../formats/job-records.ts'
+import type { Optional } from '../formats/open-records.ts'
 import { ReadSteps } from '../formats/step-operations.ts'
 import { type AttemptId, ReadAssignment } from '../formats/worker-operations.ts'
 import { hasQueueRule } from '../revisions.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import type { StepCache } from './step-cache.ts'
 
-/** An assignment, with the wait at which the job stands, if any. */
-export type WorkerAssignment = Assignment & { readonly reached?: string | undefined }
+/** An assignment, with what the `given` event says about its replay. */
+export type WorkerAssignment = Assignment & Optional<{ reached: string; isOrdered: boolean }>
 
 /**
  * Reads what the `given` event had no room for, except the steps that are in the cache.
@@ -36,5 +37,5 @@ export async function readAssignment(
   }
 
   cache.set(id, { session, edition, steps })
-  return { ...first.assignment!, steps, reached: first.reached }
+  return { ...first.assignment!, steps, reached: first.reached, isOrdered: first.isOrdered }
 }

@@ -41,6 +41,7 @@ export class AttemptSteps {
   private readonly owner: StepOwner
   private readonly queue: QueueConnection
   private readonly scopes: StepScopes
+  private readonly isOrdered: boolean
   /** The running steps, by name. The promises never reject. */
   private readonly running = new Map<string, Promise<unknown>>()
   /** Resolves when the errors that the handler has acted on are stored. No step starts before that. */
@@ -50,6 +51,7 @@ export class AttemptSteps {
     this.owner = owner
     this.queue = queue
     this.scopes = scopes
+    this.isOrdered = assignment.isOrdered === true
     this.replay = new StepReplay(owner, queue.context.serializer, assignment.steps, {
       reached: assignment.reached,
       maxSteps: stepLimitsAt(queue.client.revision).count,
@@ -156,7 +158,13 @@ export class AttemptSteps {
     const { kind, stored } = outcome
     // A value that this release cannot decode must not look like a failure of the step, or its fallback would run.
     const decoded = this.validate(() => decodeValue<V>(this.queue.context, stored.value))
-    await this.order.turnOf(this.validate(() => this.replay.rankOf(outcome, kind === 'throw' ? String(decoded) : undefined)))
+    if (this.isOrdered) {
+      await this.order.turnOf(this.validate(() => this.replay.rankOf(outcome, kind === 'throw' ? String(decoded) : undefined)))
+    } else if (kind === 'throw') {
+      // Steps that are called together with this one do not follow its error.
+      await Promise.resolve()
+    }
+
     if (kind === 'return') {
       this.replay.onReturned(stored.name)
       return decoded

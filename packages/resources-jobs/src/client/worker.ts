@@ -205,9 +205,9 @@ export class Worker<T, R> implements JobWorker {
   private handleEvent(event: unknown): void {
     const job = given.match(event)?.value
     if (job !== undefined) {
-      const { reached, due = 0 } = job
+      const { reached, isOrdered, due = 0 } = job
       const assignment = job.assignment && decodeField(assignmentField, job.assignment)
-      return this.accept(job, assignment && reached !== undefined ? { ...assignment, reached } : assignment, due)
+      return this.accept(job, assignment?.steps.length ? { ...assignment, reached, isOrdered } : assignment, due)
     }
 
     const { path } = this.queue.context

@@ -157,10 +157,10 @@ interface FirstPage {
 }
 
 /**
- * An attempt's first page also has its assignment, without steps, and what `given` would call `reached`. Its `edition` rises
- * whenever the job forgets steps.
+ * An attempt's first page also has its assignment, without steps, and what `given` would call `reached` and `isOrdered`.
+ * Its `edition` rises whenever the job forgets steps.
  */
-export type StepPage = FirstPage & Optional<{ assignment: Assignment; reached: string; edition: number }>
+export type StepPage = FirstPage & Optional<{ assignment: Assignment; reached: string; isOrdered: boolean; edition: number }>
 
 export const stepPageInput: OpenInput<StepPageRequest> = openInput<Omit<StepPageRequest, 'edition'>, { edition: number }>(
   recordField<Omit<StepPageRequest, 'edition'>>({ ...attemptFields, from: countField }),
@@ -174,6 +174,7 @@ export const ReadSteps: QueryType<StepPageRequest, StepPage | undefined> = defin
     openResult(recordField<FirstPage>({ steps: notedStepsField, count: countField, restarts: countField }), {
       assignment: assignmentField,
       reached: nameField,
+      isOrdered: flagField,
       edition: countField,
     }),
   ),

@@ -39,10 +39,12 @@ export interface WorkerName {
 
 /**
  * Event that gives a worker an attempt. For a large job `assignment` is omitted, and the worker sends {@link ReadAssignment}.
- * `due` is the time of day for which the job has waited, if any. `reached` names the wait at which the job stands.
+ * `due` is the time of day for which the job has waited, if any. `reached` names the wait at which the job stands, and
+ * `isOrdered` asks for a replay in the order of the stored steps.
  */
-export const given: EventType<AttemptId & { request: number; assignment?: Uint8Array; due?: number; reached?: string }> =
-  new EventType('given')
+export const given: EventType<
+  AttemptId & { request: number; assignment?: Uint8Array; due?: number; reached?: string; isOrdered?: boolean }
+> = new EventType('given')
 /** The handler of an attempt should stop. */
 export const stopped: EventType<{ request: number; token: number; stop: StopReason }> = new EventType('stopped')
 /** Event: the queue has ended an attempt without a report, because `lockDuration` is over. `state` is the job's new state. */

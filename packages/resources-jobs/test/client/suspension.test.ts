@@ -269,6 +269,37 @@ describe('steps that run side by side', () => {
     expect({ state: (await job()).state, orders }).toEqual({ state: 'completed', orders: [expected, expected] })
   })
 
+  it.each([
+    [3, 0, 'abc'],
+    [3, 20, 'abc'],
+    [4, 0, 'cba'],
+    [4, 20, 'cba'],
+  ])('keep one order in all replays of a job that began at revision %i with %i steps', async (revision, count, expected) => {
+    const { shop, queue } = await openShop(revision)
+    const delay = (millis: number) => new Promise<void>((resolve) => queue['~context'].after(millis, resolve))
+    const orders: string[] = []
+    await queue.work(async ({ step, sleep }) => {
+      for (let number = 0; number < count; number++) await step(`step ${number}`, ignore)
+
+      let order = ''
+      const work = (name: string, millis: number) =>
+        delay(millis).then(() => (name === 'b' ? Promise.reject(new Error('declined')) : undefined))
+      const run = ([name, millis]: [string, number]) => step(name, () => work(name, millis)).finally(() => (order += name))
+      await Promise.allSettled(Object.entries({ a: 30, b: 20, c: 10 }).map(run))
+
+      await sleep('first night', day)
+      orders.push(order)
+      await sleep('second night', day)
+    })
+    await queue.add('root')
+
+    for (const millis of [0, 0, 10, 10, 10, 10, day + 1_000, 10]) await shop.pass(millis).then(settled)
+    shop.cluster.activate(4)
+    for (const millis of [day + 1_000, 10]) await shop.pass(millis).then(settled)
+
+    expect(orders).toEqual([expected, expected])
+  })
+
   it('replay in the order of their calls only beside an error that names no predecessor', async () => {
     const orders: string[] = []
     const { shop, queue, job } = await startWorkflow(async ({ step, sleep }) => {

@@ -35,7 +35,8 @@ export function registerQueries(state: QueueState, attempts: Attempts): void {
     const page = { steps: jobs.steps.pageOf(job, first), count: jobs.steps.countOf(job), restarts }
     if (token === 0 || (from > 0 && known === undefined)) return page
 
-    return { ...page, assignment: attempts.assignmentOf(job, timeOfDay, noSteps), reached: attempts.reachedBy(job), edition }
+    const assignment = attempts.assignmentOf(job, timeOfDay, noSteps)
+    return { ...page, assignment, reached: attempts.reachedBy(job), isOrdered: attempts.isOrdered(job), edition }
   })
   executor.register(ReadAttempts, ({ operation, session }) => {
     const worker = workers.find(operation.input)
