@@ -236,6 +236,22 @@ describe('a restored workflow', () => {
   })
 })
 
+it('a cluster at revision 3 refuses a job whose steps would replay in another order there', () => {
+  const queue = openQueue()
+  queue.session.submit(startWorker(1))
+  queue.session.submit(new jobs.Add([input({ key: 'quotes' })]))
+  const record = (name: string) => {
+    const steps = [{ name, value: '', next: '', kind: 'step', duration: 0 } as const]
+    queue.session.submit(new RecordSteps({ ...queue.attempt('quotes'), steps, failed: [], seenCount: 0, believesLast: false }))
+  }
+
+  record('fast')
+  expect(restore(queue).get('quotes').steps).toHaveLength(1)
+
+  record('slow')
+  expect(() => restore(queue)).toThrow('switched to revision 4')
+})
+
 it('a cluster at revision 2 refuses a queue with waits before the first command', () => {
   const { tester } = openFamily()
 

@@ -41,6 +41,9 @@ export function recreate(state: QueueState, schedules: Schedules, time: number, 
   if (!hasQueueRule(revision, 'cleanups') && (!state.cleanups.isEmpty || hasLongWorkflows(state)))
     throw tooEarly('jobs with clean-ups, or with more steps than fit before', revisionOf('cleanups'))
 
+  if (!hasQueueRule(revision, 'histories') && hasOrderedSteps(state))
+    throw tooEarly('jobs whose replays keep the order of their steps', revisionOf('histories'))
+
   const settings = withoutEarlyDefaults(state.settingsAt(Infinity), revision)
   const [early] = settingsChangeInput.earlyFields(settings, revision)
   if (early !== undefined) throw tooEarly(`the setting ${early.name}`, revisionOf(early.rule))
@@ -92,9 +95,18 @@ function hasLateMessages({ jobs, waits, mailboxes }: QueueState): boolean {
   })
 }
 
-function hasLongWorkflows({ jobs }: QueueState): boolean {
+function hasLongWorkflows(state: QueueState): boolean {
+  return jobsThatMayRun(state).some((job) => !state.jobs.steps.fits(job, noSteps, firstStepLimits))
+}
+
+function hasOrderedSteps(state: QueueState): boolean {
+  const { steps } = state.jobs
+  return jobsThatMayRun(state).some((job) => steps.isOrdered(job) && steps.countOf(job) > 1)
+}
+
+function jobsThatMayRun({ jobs }: QueueState): IteratorObject<JobRecord> {
   const mayRun = jobStates.values().filter((name) => name !== 'completed' && name !== 'cancelled')
-  return mayRun.flatMap((name) => jobs.inState(name)).some((job) => !jobs.steps.fits(job, noSteps, firstStepLimits))
+  return mayRun.flatMap((name) => jobs.inState(name))
 }
 
 function* restorationsOf(

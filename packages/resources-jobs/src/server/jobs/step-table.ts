@@ -80,6 +80,11 @@ export class StepTable {
     return note === undefined ? step : { ...step!, note }
   }
 
+  /** Whether replays keep the order of a job's steps. One that began before revision 4 may have acted on that of its calls. */
+  isOrdered({ id, stepBytes }: StepOwner): boolean {
+    return stepBytes !== 0 && this.notes.get(id, 0) !== undefined
+  }
+
   lastOf(job: StepOwner): NotedStep | undefined {
     return job.stepBytes === 0 ? undefined : this.at(job, this.countOf(job) - 1)
   }

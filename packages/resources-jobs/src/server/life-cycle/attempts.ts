@@ -115,11 +115,6 @@ export class Attempts {
     return names.find((name) => name !== undefined && jobs.steps.numberOf(job, name) === undefined)
   }
 
-  /** Whether replays keep the order of a job's steps. One that began before revision 4 may have acted on that of its calls. */
-  isOrdered(job: JobRecord): boolean {
-    return job.stepBytes !== 0 && this.state.jobs.steps.at(job, 0)!.note !== undefined
-  }
-
   assignmentOf(job: JobRecord, timeOfDay: number, steps: readonly Step[] = this.state.jobs.steps.of(job)): Assignment {
     const { spared } = this.state.tallies.of(job.id)
     const spec = spared === 0 ? job.spec : { ...job.spec, maxAttempts: Math.min(job.spec.maxAttempts + spared, unlimited) }
@@ -168,7 +163,7 @@ export class Attempts {
     const reached = this.reachedBy(job)
     const dated = due === 0 ? event : { ...event, due }
     const placed = reached === undefined ? dated : { ...dated, reached }
-    const whole = this.isOrdered(job) ? { ...placed, isOrdered: true } : placed
+    const whole = this.state.jobs.steps.isOrdered(job) ? { ...placed, isOrdered: true } : placed
     executor.context.sessions.get(worker.session)?.publish(given.of(whole))
   }
 

@@ -36,7 +36,7 @@ export function registerQueries(state: QueueState, attempts: Attempts): void {
     if (token === 0 || (from > 0 && known === undefined)) return page
 
     const assignment = attempts.assignmentOf(job, timeOfDay, noSteps)
-    return { ...page, assignment, reached: attempts.reachedBy(job), isOrdered: attempts.isOrdered(job), edition }
+    return { ...page, assignment, reached: attempts.reachedBy(job), isOrdered: jobs.steps.isOrdered(job), edition }
   })
   executor.register(ReadAttempts, ({ operation, session }) => {
     const worker = workers.find(operation.input)
