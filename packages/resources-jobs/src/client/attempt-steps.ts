@@ -150,6 +150,11 @@ export class AttemptSteps {
 
   private checkMayStart(): void {
     this.owner.checkRunning()
+    this.checkNotStopped()
+  }
+
+  private checkNotStopped(): void {
+    if (this.owner.interruption !== undefined) throw this.owner.interruption
     if (this.replay.failure !== undefined) throw this.replay.failure
     if (this.replay.misuse !== undefined) throw this.replay.misuse.error
   }
@@ -160,9 +165,10 @@ export class AttemptSteps {
     const decoded = this.validate(() => decodeValue<V>(this.queue.context, stored.value))
     if (this.isOrdered) {
       await this.order.turnOf(this.validate(() => this.replay.rankOf(outcome, kind === 'throw' ? String(decoded) : undefined)))
-    } else if (kind === 'throw') {
+    } else {
+      this.order.skipTurn()
       // Steps that are called together with this one do not follow its error.
-      await Promise.resolve()
+      if (kind === 'throw') await Promise.resolve()
     }
 
     if (kind === 'return') {
@@ -198,9 +204,11 @@ export class AttemptSteps {
       this.storingErrors = this.settleErrors(unsettled, name, this.storingErrors)
       await this.storingErrors
       this.checkMayStart()
-    } else if (order.isBusy) {
+    } else if (order.isBusy || replay.progress.isReplaying) {
+      // Until the other branches have replayed, this step would take itself for one whose turn is over.
       await order.turnOf(Infinity)
-      this.checkMayStart()
+      // The handler may have ended meanwhile, as when a stored step wins a race. It has called this one in time, though.
+      this.checkNotStopped()
     }
 
     this.store.onStarted(name, 'policy' in call ? 'step' : call.kind)

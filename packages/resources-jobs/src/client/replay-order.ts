@@ -24,6 +24,8 @@ export class ReplayOrder {
   private calls = 0
   /** Whether the steps that are replayed side by side right now include one whose position is unknown. */
   private followsCalls = false
+  /** How many outcomes the handler has got without a turn. */
+  private skipped = 0
 
   get isBusy(): boolean {
     return this.asked.length > 0
@@ -48,13 +50,20 @@ export class ReplayOrder {
     return promise
   }
 
+  /** Called for an outcome that the handler gets at once. New steps still wait for the rest of its branch. */
+  skipTurn(): void {
+    this.skipped += 1
+  }
+
   private rankOf({ position, call }: Turn): number {
     return this.followsCalls && position !== Infinity ? call : position
   }
 
   private async handOut(): Promise<void> {
     while (this.isBusy) {
+      const { skipped } = this
       await afterReactions()
+      if (this.skipped !== skipped) continue
 
       // New steps start together.
       const count = this.asked.at(-1)!.position === Infinity ? this.asked.length : 1

@@ -300,6 +300,26 @@ describe('steps that run side by side', () => {
     expect(orders).toEqual([expected, expected])
   })
 
+  it.each([
+    [3, ['slow', 'fast']],
+    [4, ['slow', 'fast']],
+    [4, ['fast', 'slow']],
+  ])('run the loser of a race again, although the handler ends at once, at revision %i with %j', async (revision, names) => {
+    const { shop, queue } = await openShop(revision)
+    const delay = (millis: number) => new Promise<void>((resolve) => queue['~context'].after(millis, resolve))
+    let [attempts, slowRuns] = [0, 0]
+    const slow = () => delay(10).then(() => (++slowRuns === 1 ? Promise.reject(new Error('busy')) : undefined))
+    await queue.work(async ({ step }) => {
+      await Promise.any(names.map((name) => step(name, name === 'slow' ? slow : ignore)))
+      if (++attempts === 1) throw new Error('later')
+    })
+    const { id } = await queue.add('root', { backoff: { delay: 1_000 } })
+
+    for (const millis of [0, 10, 10, 2_000, 10, 10]) await shop.pass(millis).then(settled)
+
+    expect({ state: (await queue.get(id))?.state, attempts, slowRuns }).toEqual({ state: 'completed', attempts: 2, slowRuns: 2 })
+  })
+
   it('replay in the order of their calls only beside an error that names no predecessor', async () => {
     const orders: string[] = []
     const { shop, queue, job } = await startWorkflow(async ({ step, sleep }) => {
