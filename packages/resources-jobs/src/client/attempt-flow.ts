@@ -9,7 +9,6 @@ import { derivedNameOf } from './child-batches.ts'
 import { checkName } from './job-options.ts'
 import { cleanupSpecOf } from './job-values.ts'
 import type { QueueConnection } from './queue-connection.ts'
-import { afterReactions } from './replay-order.ts'
 import type { StepOwner } from './step-owner.ts'
 import { stepPolicyOf } from './step-policy.ts'
 import type { StepScopes } from './step-scopes.ts'
@@ -265,9 +264,7 @@ export class AttemptFlow {
   /** The other steps go on first, so that they aren't held up by the backoff. */
   private async leaveWhenIdle(error: unknown): Promise<void> {
     const { steps } = this
-    do await afterReactions()
-    while (steps.order.isBusy)
-
+    await steps.order.whenIdle()
     if (!steps.isBusy) this.owner.leave({ kind: 'retry', error })
   }
 

@@ -103,6 +103,7 @@ export class AttemptSteps {
     this.running.set(name, result.then(ignore, ignore))
     try {
       const value = await result
+      if (this.order.isBusy) await this.order.turnOf(Infinity)
       this.replay.onReturned(name)
       return value
     } finally {
@@ -150,11 +151,6 @@ export class AttemptSteps {
 
   private checkMayStart(): void {
     this.owner.checkRunning()
-    this.checkNotStopped()
-  }
-
-  private checkNotStopped(): void {
-    if (this.owner.interruption !== undefined) throw this.owner.interruption
     if (this.replay.failure !== undefined) throw this.replay.failure
     if (this.replay.misuse !== undefined) throw this.replay.misuse.error
   }
@@ -165,10 +161,9 @@ export class AttemptSteps {
     const decoded = this.validate(() => decodeValue<V>(this.queue.context, stored.value))
     if (this.isOrdered) {
       await this.order.turnOf(this.validate(() => this.replay.rankOf(outcome, kind === 'throw' ? String(decoded) : undefined)))
-    } else {
-      this.order.skipTurn()
+    } else if (kind === 'throw') {
       // Steps that are called together with this one do not follow its error.
-      if (kind === 'throw') await Promise.resolve()
+      await Promise.resolve()
     }
 
     if (kind === 'return') {
@@ -204,11 +199,6 @@ export class AttemptSteps {
       this.storingErrors = this.settleErrors(unsettled, name, this.storingErrors)
       await this.storingErrors
       this.checkMayStart()
-    } else if (order.isBusy || replay.progress.isReplaying) {
-      // Until the other branches have replayed, this step would take itself for one whose turn is over.
-      await order.turnOf(Infinity)
-      // The handler may have ended meanwhile, as when a stored step wins a race. It has called this one in time, though.
-      this.checkNotStopped()
     }
 
     this.store.onStarted(name, 'policy' in call ? 'step' : call.kind)
@@ -222,6 +212,8 @@ export class AttemptSteps {
     try {
       value = await this.callInside(call, call.fn)
     } catch (error) {
+      // The function starts at once, as in the first attempt, but must not win a race against a stored outcome.
+      if (order.isBusy) await order.turnOf(Infinity)
       throw owner.isPaused || error instanceof StillWaiting ? error : replay.onThrown(name, error, owner.interruption)
     }
 

@@ -5,7 +5,7 @@
 const reactionTicks = 64
 
 /** Resolves when the handler has reacted to what has settled so far, unless it does I/O. */
-export async function afterReactions(): Promise<void> {
+async function afterReactions(): Promise<void> {
   for (let tick = 0; tick < reactionTicks; tick++) await Promise.resolve()
 }
 
@@ -24,8 +24,6 @@ export class ReplayOrder {
   private calls = 0
   /** Whether the steps that are replayed side by side right now include one whose position is unknown. */
   private followsCalls = false
-  /** How many outcomes the handler has got without a turn. */
-  private skipped = 0
 
   get isBusy(): boolean {
     return this.asked.length > 0
@@ -50,9 +48,10 @@ export class ReplayOrder {
     return promise
   }
 
-  /** Called for an outcome that the handler gets at once. New steps still wait for the rest of its branch. */
-  skipTurn(): void {
-    this.skipped += 1
+  /** Resolves when the handler has got all that it asks for, and has reacted to it. */
+  async whenIdle(): Promise<void> {
+    do await afterReactions()
+    while (this.isBusy)
   }
 
   private rankOf({ position, call }: Turn): number {
@@ -61,13 +60,8 @@ export class ReplayOrder {
 
   private async handOut(): Promise<void> {
     while (this.isBusy) {
-      const { skipped } = this
       await afterReactions()
-      if (this.skipped !== skipped) continue
-
-      // New steps start together.
-      const count = this.asked.at(-1)!.position === Infinity ? this.asked.length : 1
-      for (const { resolve } of this.asked.splice(-count).reverse()) resolve()
+      this.asked.pop()!.resolve()
     }
     this.followsCalls = false
   }

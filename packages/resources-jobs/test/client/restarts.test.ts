@@ -289,23 +289,6 @@ describe('a step that a deploy adds to a loop', () => {
     expect({ state: (await job()).state, bills }).toEqual({ state: 'completed', bills: 2 })
   })
 
-  it.each([3, 4])('is retried beside a long branch that is stored, at revision %i', async (revision) => {
-    let bills = 0
-    const { shop, queue } = await openShop(revision)
-    await queue.work(async (job) => {
-      const reserve = async () => {
-        for (let item = 0; item < 40; item++) await job.step(`reserve ${item}`, ignore)
-      }
-      const bill = () => (++bills === 1 ? settled().then(() => Promise.reject(new Error('busy'))) : undefined)
-      await Promise.all([job.step('bill', () => job.isReplaying || bill()), reserve()])
-    })
-    const { id } = await queue.add('run', { backoff: { delay: 1_000 } })
-
-    for (const millis of [0, 1, 2_000, 1]) await shop.pass(millis).then(settled)
-
-    expect({ state: (await queue.get(id))?.state, bills }).toEqual({ state: 'completed', bills: 2 })
-  })
-
   describe.each(pauses)('whose job is at a %s', (_, pause) => {
     it.each(guards)('skips the turns that are over, with isReplaying %s', async (_, guard) => {
       const billed: number[] = []

@@ -300,24 +300,51 @@ describe('steps that run side by side', () => {
     expect(orders).toEqual([expected, expected])
   })
 
-  it.each([
-    [3, ['slow', 'fast']],
-    [4, ['slow', 'fast']],
-    [4, ['fast', 'slow']],
-  ])('run the loser of a race again, although the handler ends at once, at revision %i with %j', async (revision, names) => {
-    const { shop, queue } = await openShop(revision)
+  it('start at their calls in a retry too, and let the losers of a race go on after the handler has ended', async () => {
+    const { shop, queue } = await openShop()
     const delay = (millis: number) => new Promise<void>((resolve) => queue['~context'].after(millis, resolve))
-    let [attempts, slowRuns] = [0, 0]
-    const slow = () => delay(10).then(() => (++slowRuns === 1 ? Promise.reject(new Error('busy')) : undefined))
+    const places: string[] = []
+    let attempts = 0
     await queue.work(async ({ step }) => {
-      await Promise.any(names.map((name) => step(name, name === 'slow' ? slow : ignore)))
-      if (++attempts === 1) throw new Error('later')
+      let place = 'at its call'
+      const slow = () => {
+        places.push(place)
+        return delay(10).then(() => Promise.reject(new Error('busy')))
+      }
+      const branches = [step('fast', ignore), step('first', ignore).then(() => step('second', ignore)), step('slow', slow)]
+      place = 'later'
+
+      await Promise.any(branches)
+      if (++attempts === 1) await delay(20).then(() => Promise.reject(new Error('once')))
     })
     const { id } = await queue.add('root', { backoff: { delay: 1_000 } })
 
-    for (const millis of [0, 10, 10, 2_000, 10, 10]) await shop.pass(millis).then(settled)
+    for (const millis of [0, 10, 10, 10, 2_000, 10, 10]) await shop.pass(millis).then(settled)
 
-    expect({ state: (await queue.get(id))?.state, attempts, slowRuns }).toEqual({ state: 'completed', attempts: 2, slowRuns: 2 })
+    expect(await queue.get(id)).toMatchObject({ state: 'completed', attemptsMade: 2 })
+    expect(places).toEqual(['at its call', 'at its call'])
+  })
+
+  it('keep the winner of a race in a retry in which the loser fails or returns at once', async () => {
+    const winners: unknown[] = []
+    const { shop, queue, job } = await startWorkflow(async ({ step }) => {
+      const delay = (millis: number) => new Promise<void>((resolve) => queue['~context'].after(millis, resolve))
+      const isRetry = winners.length > 0
+      const fail = () => Promise.reject(new Error('busy'))
+      const branches = [
+        step('fast', () => 'fast'),
+        step('fails', () => (isRetry ? fail() : delay(10).then(fail))),
+        step('returns', () => (isRetry ? 'returns' : delay(10).then(fail))),
+      ]
+
+      winners.push(await Promise.race(branches).catch(String))
+      await Promise.allSettled(branches)
+      if (!isRetry) throw new Error('once')
+    })
+
+    for (const millis of [0, 10, 10, 10]) await shop.pass(millis).then(() => job())
+
+    expect(winners).toEqual(['fast', 'fast'])
   })
 
   it('replay in the order of their calls only beside an error that names no predecessor', async () => {
