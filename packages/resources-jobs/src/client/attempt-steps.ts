@@ -101,16 +101,23 @@ export class AttemptSteps {
     const { asks } = this.replay.progress
     const result = this.execute(call)
     this.running.set(name, result.then(ignore, ignore))
+    let value: V
     try {
-      const value = await result
-      if (this.order.isBusy) await this.order.turnOf(Infinity)
-      this.replay.onReturned(name)
-      return value
+      value = await result
     } finally {
       this.running.delete(name)
       // A clean-up comes before the step that it undoes, and has no function that could ask whether this is a replay.
       if (!('effects' in call)) this.replay.progress.onNewStepEnded(asks)
+
+      // The function starts at once, as in the first attempt, but must not win a race against a stored outcome.
+      if (this.order.isBusy) {
+        await this.order.turnOf(Infinity)
+        this.replay.onHeldBack(name)
+      }
     }
+
+    this.replay.onReturned(name)
+    return value
   }
 
   /**
@@ -189,7 +196,7 @@ export class AttemptSteps {
   }
 
   private async execute<V>(call: StepCall<V>): Promise<V> {
-    const { owner, replay, order } = this
+    const { owner, replay } = this
     const { name } = call
     if ('policy' in call) this.require('stepAttempts', 'a step can have options')
 
@@ -212,8 +219,6 @@ export class AttemptSteps {
     try {
       value = await this.callInside(call, call.fn)
     } catch (error) {
-      // The function starts at once, as in the first attempt, but must not win a race against a stored outcome.
-      if (order.isBusy) await order.turnOf(Infinity)
       throw owner.isPaused || error instanceof StillWaiting ? error : replay.onThrown(name, error, owner.interruption)
     }
 

@@ -145,6 +145,11 @@ export class StepReplay {
     this.lastInOrder = name
   }
 
+  /** Called when the handler gets the outcome of a new step only after further stored ones. */
+  onHeldBack(name: string): void {
+    if (this.predecessors.has(name)) this.predecessors.set(name, this.lastInOrder)
+  }
+
   onErrorReplayed(step: Step, error: unknown, encoded: string): void {
     const { name, next } = step
     this.lastInOrder = predecessorOf(encoded) ?? this.lastInOrder

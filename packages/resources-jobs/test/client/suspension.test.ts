@@ -347,6 +347,27 @@ describe('steps that run side by side', () => {
     expect(winners).toEqual(['fast', 'fast'])
   })
 
+  it('are over once they have failed, although a stored step comes first', async () => {
+    let [attempts, misses] = [0, 0]
+    const winners: unknown[] = []
+    const { shop, job } = await startWorkflow(async ({ step, sleep }) => {
+      const miss = () => (++misses === 1 ? settled() : Promise.resolve()).then(() => Promise.reject(new Error('not cached')))
+      const branches = [step('database', () => 'row'), step('cache', miss)]
+
+      winners.push(await Promise.race(branches).catch(String))
+      if (++attempts === 1) await Promise.all(branches)
+      await sleep('nap', day)
+    })
+
+    for (const millis of [0, 10, 10, 2 * day]) await shop.pass(millis).then(() => job())
+
+    expect({ state: (await job()).state, misses, winners }).toEqual({
+      state: 'completed',
+      misses: 2,
+      winners: ['row', 'row', 'row'],
+    })
+  })
+
   it('replay in the order of their calls only beside an error that names no predecessor', async () => {
     const orders: string[] = []
     const { shop, queue, job } = await startWorkflow(async ({ step, sleep }) => {
