@@ -109,7 +109,7 @@ export class AttemptSteps {
       // A clean-up comes before the step that it undoes, and has no function that could ask whether this is a replay.
       if (!('effects' in call)) this.replay.progress.onNewStepEnded(asks)
 
-      // The function starts at once, as in the first attempt, but must not win a race against a stored outcome.
+      // A step that is called together with stored ones starts at once, but must not win a race against them.
       if (this.order.isBusy) {
         await this.order.turnOf(Infinity)
         this.replay.onHeldBack(name)
@@ -196,7 +196,7 @@ export class AttemptSteps {
   }
 
   private async execute<V>(call: StepCall<V>): Promise<V> {
-    const { owner, replay } = this
+    const { owner, replay, order } = this
     const { name } = call
     if ('policy' in call) this.require('stepAttempts', 'a step can have options')
 
@@ -205,6 +205,9 @@ export class AttemptSteps {
     if (unsettled !== undefined) {
       this.storingErrors = this.settleErrors(unsettled, name, this.storingErrors)
       await this.storingErrors
+      this.checkMayStart()
+    } else if (order.isHalfway) {
+      await order.turnOf(Infinity)
       this.checkMayStart()
     }
 

@@ -19,6 +19,8 @@ interface Turn {
 
 /** Hands stored outcomes to a handler one at a time, in the order in which it first got them, so that a race keeps its winner. */
 export class ReplayOrder {
+  /** Whether some of the steps that are replayed side by side have had their turn, and others have not. */
+  isHalfway = false
   /** The latest first. */
   private readonly asked: Turn[] = []
   private calls = 0
@@ -61,7 +63,11 @@ export class ReplayOrder {
   private async handOut(): Promise<void> {
     while (this.isBusy) {
       await afterReactions()
-      this.asked.pop()!.resolve()
+
+      // New steps start together, so that the first one's error or snooze doesn't stop the others.
+      const count = this.asked.at(-1)!.position === Infinity ? this.asked.length : 1
+      for (const { resolve } of this.asked.splice(-count).reverse()) resolve()
+      this.isHalfway = this.isBusy
     }
     this.followsCalls = false
   }

@@ -368,6 +368,27 @@ describe('steps that run side by side', () => {
     })
   })
 
+  it('start together after their stored predecessors, also if the first fails at once', async () => {
+    const sent: string[] = []
+    let attempts = 0
+    const { shop, job } = await startWorkflow(async ({ step }) => {
+      attempts += 1
+      const send = (item: string) => {
+        if (attempts === 1) return settled().then(() => Promise.reject(new Error('down')))
+        if (attempts === 2 && item === 'x') throw new Error('circuit open')
+        return void sent.push(item)
+      }
+      const lanes = ['x', 'y', 'z'].map((item) => step(`render ${item}`, ignore).then(() => step(item, () => send(item))))
+
+      await Promise.allSettled(lanes)
+      await Promise.all(lanes)
+    })
+
+    for (const millis of [0, 10, 10, 10]) await shop.pass(millis).then(() => job())
+
+    expect({ state: (await job()).state, sent }).toEqual({ state: 'completed', sent: ['y', 'z', 'x'] })
+  })
+
   it('replay in the order of their calls only beside an error that names no predecessor', async () => {
     const orders: string[] = []
     const { shop, queue, job } = await startWorkflow(async ({ step, sleep }) => {
