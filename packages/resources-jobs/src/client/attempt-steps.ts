@@ -109,7 +109,7 @@ export class AttemptSteps {
       // A clean-up comes before the step that it undoes, and has no function that could ask whether this is a replay.
       if (!('effects' in call)) this.replay.progress.onNewStepEnded(asks)
 
-      // A step that is called together with stored ones starts at once, but must not win a race against them.
+      // The function starts at once, as in the first attempt, but must not win a race against a stored outcome.
       if (this.order.isBusy) {
         await this.order.turnOf(Infinity)
         this.replay.onHeldBack(name)
@@ -206,9 +206,6 @@ export class AttemptSteps {
       this.storingErrors = this.settleErrors(unsettled, name, this.storingErrors)
       await this.storingErrors
       this.checkMayStart()
-    } else if (order.isHalfway) {
-      await order.turnOf(Infinity)
-      this.checkMayStart()
     }
 
     this.store.onStarted(name, 'policy' in call ? 'step' : call.kind)
@@ -218,10 +215,13 @@ export class AttemptSteps {
         await this.tries.run(name, call.policy, (signal) => this.callInside(call, () => call.fn(signal))),
       )
 
+    const { isHalfway } = order
     let value: V
     try {
       value = await this.callInside(call, call.fn)
     } catch (error) {
+      // The other branches are only a little behind in their replay, and their next steps must not make this error final.
+      if (isHalfway) await order.turnOf(Infinity)
       throw owner.isPaused || error instanceof StillWaiting ? error : replay.onThrown(name, error, owner.interruption)
     }
 

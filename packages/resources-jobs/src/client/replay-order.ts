@@ -64,7 +64,7 @@ export class ReplayOrder {
     while (this.isBusy) {
       await afterReactions()
 
-      // New steps start together, so that the first one's error or snooze doesn't stop the others.
+      // New steps settle together, so that a fallback makes all their errors final.
       const count = this.asked.at(-1)!.position === Infinity ? this.asked.length : 1
       for (const { resolve } of this.asked.splice(-count).reverse()) resolve()
       this.isHalfway = this.isBusy

@@ -368,7 +368,7 @@ describe('steps that run side by side', () => {
     })
   })
 
-  it('start together after their stored predecessors, also if the first fails at once', async () => {
+  it('start at their calls after stored steps, and all of them do if the first fails at once', async () => {
     const sent: string[] = []
     let attempts = 0
     const { shop, job } = await startWorkflow(async ({ step }) => {
@@ -378,7 +378,13 @@ describe('steps that run side by side', () => {
         if (attempts === 2 && item === 'x') throw new Error('circuit open')
         return void sent.push(item)
       }
-      const lanes = ['x', 'y', 'z'].map((item) => step(`render ${item}`, ignore).then(() => step(item, () => send(item))))
+      const lanes = ['x', 'y', 'z'].map(async (item) => {
+        await step(`render ${item}`, ignore)
+        let current = item
+        const sending = step(item, () => send(current))
+        current = 'too late'
+        return sending
+      })
 
       await Promise.allSettled(lanes)
       await Promise.all(lanes)
