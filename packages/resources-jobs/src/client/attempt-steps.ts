@@ -215,13 +215,12 @@ export class AttemptSteps {
         await this.tries.run(name, call.policy, (signal) => this.callInside(call, () => call.fn(signal))),
       )
 
-    const { isHalfway } = order
     let value: V
     try {
       value = await this.callInside(call, call.fn)
     } catch (error) {
       // The other branches are only a little behind in their replay, and their next steps must not make this error final.
-      if (isHalfway) await order.turnOf(Infinity)
+      if (order.isHalfway) await order.turnOf(Infinity)
       throw owner.isPaused || error instanceof StillWaiting ? error : replay.onThrown(name, error, owner.interruption)
     }
 

@@ -395,6 +395,24 @@ describe('steps that run side by side', () => {
     expect({ state: (await job()).state, sent }).toEqual({ state: 'completed', sent: ['y', 'z', 'x'] })
   })
 
+  it('reject in the order in which they fail, once the replay is over', async () => {
+    const errors: string[] = []
+    const { shop, queue, job } = await startWorkflow(async ({ step }) => {
+      const declined = new Promise<void>((resolve) => queue['~context'].after(10, resolve))
+      const lanes = ['charge', 'reserve'].map(async (name) => {
+        await step(`before ${name}`, ignore)
+        await step(name, () => declined.then(() => Promise.reject(new Error(name))))
+      })
+
+      await Promise.all(lanes).catch((error: Error) => errors.push(error.message))
+      if (errors.length === 1) await Promise.all(lanes)
+    })
+
+    for (const millis of [0, 10, 10, 10, 10]) await shop.pass(millis).then(() => job())
+
+    expect(errors).toEqual(['charge', 'charge'])
+  })
+
   it('replay in the order of their calls only beside an error that names no predecessor', async () => {
     const orders: string[] = []
     const { shop, queue, job } = await startWorkflow(async ({ step, sleep }) => {
