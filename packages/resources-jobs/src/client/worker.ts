@@ -207,7 +207,8 @@ export class Worker<T, R> implements JobWorker {
     if (job !== undefined) {
       const { reached, isOrdered, due = 0 } = job
       const assignment = job.assignment && decodeField(assignmentField, job.assignment)
-      return this.accept(job, assignment?.steps.length ? { ...assignment, reached, isOrdered } : assignment, due)
+      const isReplayed = assignment !== undefined && assignment.steps.length > 0
+      return this.accept(job, isReplayed ? { ...assignment, reached, isOrdered } : assignment, due)
     }
 
     const { path } = this.queue.context

@@ -154,7 +154,8 @@ describe('steps that run side by side', () => {
   })
 
   it('are over once they have failed, although a stored step comes first', async () => {
-    let [attempts, misses] = [0, 0]
+    let attempts = 0
+    let misses = 0
     const winners: unknown[] = []
     const { shop, job } = await startWorkflow(async ({ step, sleep }) => {
       const miss = () => (++misses === 1 ? settled() : Promise.resolve()).then(() => Promise.reject(new Error('not cached')))
