@@ -220,6 +220,21 @@ describe('steps that run side by side', () => {
     expect(errors).toEqual(['charge', 'charge'])
   })
 
+  it('start no new step once a replaying handler has thrown', async () => {
+    let attempts = 0
+    const signedIn: number[] = []
+    const { shop, job } = await startWorkflow(async ({ step }) => {
+      const attempt = ++attempts
+      const check = step('check', ignore).then(() => (attempt < 3 ? Promise.reject(new Error('not yet')) : undefined))
+      const sign = step('prepare', settled).then(() => step('sign', () => void signedIn.push(attempt)))
+      await Promise.all([check, sign])
+    })
+
+    for (const millis of [0, 10, 10, 10]) await shop.pass(millis).then(() => job())
+
+    expect({ state: (await job()).state, signedIn }).toEqual({ state: 'completed', signedIn: [3] })
+  })
+
   it('replay in the order of their calls only beside an error that names no predecessor', async () => {
     const orders: string[] = []
     const { shop, queue, job } = await startWorkflow(async ({ step, sleep }) => {
