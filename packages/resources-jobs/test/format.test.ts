@@ -51,7 +51,7 @@ const stored = { job, steps: [step], session: 10 }
 const detailed = { ...stored, failures: [{ attempt: 1, startedAt: 2, duration: 3, session: 4, error: 'é' }] }
 const conditions = { name: 'n', group: 'g', enteredBy: 300, text: 'é' }
 
-const notedStep = { ...step, note: { kind: 'children', startedAt: 1, endedAt: 300, attempts: 2 } } as const
+const notedStep = { ...step, note: { kind: 'children', startedAt: 1, endedAt: 300, attempts: 2, isParallel: true } } as const
 const stepId = { ...attempt, step: 'sé' }
 const message = { name: 'né', body: 'b\xff' }
 const wait = { kind: 'children', step: 'sé', names: ['n'], since: 1, deadline: 2, token: 3, isParked: true } as const
@@ -143,7 +143,7 @@ const operations = {
   restoreLinkedJob: new RestoreLinkedJob({ stored: detailed, keyTtl: 300, number: 2, hadKeyLast: true }),
   recordSteps: new steps.RecordSteps({
     ...{ ...attempt, steps: [{ ...step, kind: 'withdrawCleanup', duration: 300 }], failed: [{ name: 'fé', duration: 2 }] },
-    ...{ seenCount: 3, believesLast: true, culprit: 'cé', cleanup: spec, withdrawn: 'wé', backoff: 700 },
+    ...{ seenCount: 3, believesLast: true, culprit: 'cé', cleanup: spec, withdrawn: 'wé', backoff: 700, isParallel: true },
   }),
   readSteps: new steps.ReadSteps({ ...attempt, from: 2 }),
   'readSteps, after cached ones': new steps.ReadSteps({ ...attempt, from: 2, edition: 300 }),
@@ -183,6 +183,10 @@ const operations = {
   viewSettings: new views.ViewSettings({}),
   viewSchedules: new views.ViewSchedules({ after: 's' }),
   finishWithSmallResult: new workers.FinishWithSmallResult(report({ ...attempt, result: 'r\xff' })),
+  'addInheritingChildren, beside a step': new children.AddInheritingChildren({
+    ...{ ...stepId, value: 'v', inputs: [], following: 0 },
+    ...{ inherits: [], isParallel: true },
+  }),
   addInheritingChildren: new children.AddInheritingChildren({
     ...stepId,
     value: 'v\xff',
@@ -263,6 +267,7 @@ const results: Readonly<Record<string, readonly [operation: Operation<unknown>, 
       assignment: { attempt: 2, timeOfDay: 4, addedAt: 3, spec, steps: [] },
     },
   ],
+  'readSteps, of a retry': [operations.readSteps, { steps: [], count: 300, restarts: 1, retried: ['ré'] }],
   'readSteps, with an edition': [operations.readSteps, { steps: [], count: 300, restarts: 1, edition: 2 }],
   'viewJob, after its failed step': [operations.viewJob, { ...linked, firstStep: 300, isFailedStepEarlier: true }],
   recordSteps: [operations.recordSteps, { attempt: 1, maxAttempts: 300, spared: 2, failures: [3] }],

@@ -587,6 +587,7 @@ describeReplay(url, 'cleanups-and-restarts', types, (log) => {
         { cleanup: input().spec },
         { withdrawn: random.pick(names) },
         { backoff: 1_500 },
+        { isParallel: true },
       ])
       if (random.chance(0.7)) log.send(queue, recordOf({ id, token }, [{ name, value: 'v', next: '' }], effects))
       if (random.chance(0.1))

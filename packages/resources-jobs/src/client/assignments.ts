@@ -1,13 +1,13 @@
-import type { Assignment, Step } from '../formats/job-records.ts'
-import type { Optional } from '../formats/open-records.ts'
+import type { Assignment } from '../formats/job-records.ts'
 import { ReadSteps } from '../formats/step-operations.ts'
-import { type AttemptId, ReadAssignment } from '../formats/worker-operations.ts'
+import type { NotedStep } from '../formats/step-records.ts'
+import { type AttemptId, ReadAssignment, type ReplayHints } from '../formats/worker-operations.ts'
 import { hasQueueRule } from '../revisions.ts'
 import type { QueueConnection } from './queue-connection.ts'
 import type { StepCache } from './step-cache.ts'
 
 /** An assignment, with what the `given` event says about its replay. */
-export type WorkerAssignment = Assignment & Optional<{ reached: string; isOrdered: boolean }>
+export type WorkerAssignment = Assignment & ReplayHints
 
 /**
  * Reads what the `given` event had no room for, except the steps that are in the cache.
@@ -29,7 +29,7 @@ export async function readAssignment(
   if (cached !== undefined && client.sessionId !== session) return readAssignment(queue, { id, token }, cache)
 
   const { edition = 0 } = first
-  const steps: Step[] = edition === cached?.edition ? [...known, ...first.steps] : [...first.steps]
+  const steps: NotedStep[] = edition === cached?.edition ? [...known, ...first.steps] : [...first.steps]
   while (steps.length < first.count) {
     const page = await queue.submitWithRetry(new ReadSteps({ id, token, from: steps.length }))
     if (page === undefined) return undefined
@@ -37,5 +37,6 @@ export async function readAssignment(
   }
 
   cache.set(id, { session, edition, steps })
-  return { ...first.assignment!, steps, reached: first.reached, isOrdered: first.isOrdered }
+  const parallel = steps.flatMap(({ note }, position) => (note?.isParallel === true ? [position] : []))
+  return { ...first.assignment!, steps, reached: first.reached, isOrdered: first.isOrdered, retried: first.retried, parallel }
 }

@@ -132,7 +132,9 @@ export class AttemptChildren {
     try {
       const isAdded = await steps.submit(
         step,
-        canInherit ? new AddInheritingChildren({ ...batch, inherits }) : new AddChildren(batch),
+        canInherit
+          ? new AddInheritingChildren({ ...batch, inherits, isParallel: steps.store.isParallel })
+          : new AddChildren(batch),
       )
       if (!isAdded) throw lossOf(owner)
     } catch (error) {

@@ -54,6 +54,8 @@ export class AttemptSteps {
     this.isOrdered = assignment.isOrdered === true
     this.replay = new StepReplay(owner, queue.context.serializer, assignment.steps, {
       reached: assignment.reached,
+      parallel: assignment.parallel,
+      retried: assignment.retried,
       maxSteps: stepLimitsAt(queue.client.revision).count,
     })
     this.store = new StepStore(owner, queue, log, this.replay)

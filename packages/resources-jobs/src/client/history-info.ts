@@ -14,13 +14,14 @@ export function stepInfosOf(job: JobRecord, steps: readonly NotedStep[], decode:
     if (name === wakeUpStep.name) return []
 
     const value = decode(encoded)
-    if (next !== '') return [{ name, value: undefined, error: parseError(String(value)), ...note, outcome: 'failed' }]
-    if (note?.attempts === 0) return [{ name, value, ...note, outcome: 'unfinished' }]
+    const shown = note && { kind: note.kind, startedAt: note.startedAt, endedAt: note.endedAt, attempts: note.attempts }
+    if (next !== '') return [{ name, value: undefined, error: parseError(String(value)), ...shown, outcome: 'failed' }]
+    if (note?.attempts === 0) return [{ name, value, ...shown, outcome: 'unfinished' }]
     if (note?.kind === 'sleep')
-      return [{ name, value, ...note, ...endOfSleep(job, Number(value), note.startedAt, steps[number + 1]) }]
+      return [{ name, value, ...shown, ...endOfSleep(job, Number(value), note.startedAt, steps[number + 1]) }]
 
     const hasTimedOut = note?.kind === 'children' ? 'timeoutNumber' in Object(value) : note?.kind === 'message' && encoded === ''
-    return [{ name, value, ...note, outcome: hasTimedOut ? 'timedOut' : 'completed' }]
+    return [{ name, value, ...shown, outcome: hasTimedOut ? 'timedOut' : 'completed' }]
   })
 }
 

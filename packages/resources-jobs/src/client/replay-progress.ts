@@ -26,6 +26,11 @@ export class ReplayProgress {
     while (this.furthest >= 0 && !this.uncalled.has(this.furthest)) this.furthest -= 1
   }
 
+  /** Called at a step that has failed before. Stored steps that the handler has yet to call belong to other branches. */
+  end(): void {
+    this.furthest = -1
+  }
+
   /**
    * A new step ends the replay, whose last steps the handler may never call. One that has asked may only have skipped its work.
    * @param asks as they were when the step began.

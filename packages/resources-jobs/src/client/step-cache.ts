@@ -1,7 +1,7 @@
 import type { SessionId } from '@copycat/utils'
-import { sizeOfStep, type Step } from '../formats/job-records.ts'
+import { sizeOfStep } from '../formats/job-records.ts'
 import { isUnfollowed } from '../formats/step-operations.ts'
-import { stepLimits } from '../formats/step-records.ts'
+import { type NotedStep, stepLimits } from '../formats/step-records.ts'
 
 /** Estimated bytes of memory for a step or an entry, not counting its strings. */
 const recordBytes = 256
@@ -15,7 +15,7 @@ export interface CachedSteps {
   readonly session: SessionId
   /** As long as the job has this edition, it has only gained steps. */
   readonly edition: number
-  readonly steps: readonly Step[]
+  readonly steps: readonly NotedStep[]
 }
 
 /** The steps that a worker has read, so that it needs only the newer ones when it gets the same job again. */

@@ -4,6 +4,7 @@ import { UnrecoverableError } from '../errors.ts'
 import { limits } from '../formats/fields.ts'
 import { type Step, wakeUpStep } from '../formats/job-records.ts'
 import { isUnfollowed } from '../formats/step-operations.ts'
+import type { ReplayHints } from '../formats/worker-operations.ts'
 import { ReplayProgress } from './replay-progress.ts'
 import { copyStepError, encodeStepError, findError, predecessorOf, withPredecessor } from './step-errors.ts'
 import { messageOf } from './thrown-value.ts'
@@ -15,9 +16,7 @@ export interface StoredOutcome {
   readonly position: number
 }
 
-export interface ReplayOptions {
-  /** The wait at which the job stands, and which it has yet to store. */
-  readonly reached?: string | undefined
+export interface ReplayOptions extends Omit<ReplayHints, 'isOrdered'> {
   readonly maxSteps?: number
 }
 
@@ -52,6 +51,8 @@ export class StepReplay {
   private readonly maxSteps: number
   /** The wait at which the job stands, and the position that it would have had. */
   private readonly reached: { readonly name: string | undefined; readonly position: number }
+  /** Steps that have failed in earlier attempts. */
+  private readonly retried: readonly string[] | undefined
   /** The errors that the handler has received, by the name of their step. The next attempt would run the open steps again. */
   private readonly openErrors = new Map<string, unknown>()
   private readonly finalErrors = new Map<string, unknown>()
@@ -82,9 +83,12 @@ export class StepReplay {
     this.stored = new Map(outcomes.map((outcome) => [outcome.stored.name, outcome]))
     this.maxSteps = maxSteps
     this.reached = { name: reached, position: stored.length }
+    this.retried = options.retried
     this.count = stored.length
 
-    const positions = outcomes.map(({ position }) => position)
+    // A step of another branch may be stored although an earlier call has failed, and that one must not be skipped.
+    const parallel = new Set(options.parallel)
+    const positions = outcomes.map(({ position }) => position).filter((position) => !parallel.has(position))
     this.progress = new ReplayProgress(reached === undefined ? positions : [...positions, stored.length])
 
     const lastWakeUp = stored.findLastIndex(({ name }) => name === wakeUpStep.name)
@@ -112,6 +116,7 @@ export class StepReplay {
       return stored
     }
     if (name === this.reached.name) this.progress.onReached(this.reached.position)
+    if (this.retried?.includes(name) === true) this.progress.end()
 
     if (this.count >= this.maxSteps) {
       const problem = `was not run, because a job can have at most ${this.maxSteps} steps. Restart it, or add children`

@@ -31,6 +31,8 @@ export class StepStore {
   private readonly replay: StepReplay
   /** The steps that have run in this attempt, with their starts by the monotonic clock. */
   private readonly started = new Map<string, { readonly kind: StepKind; readonly at: number }>()
+  /** The handler's own steps that have begun, and whose outcomes are not on their way to the cluster. */
+  private readonly unsent = new Set<string>()
   /** One resolver for each call of {@link untilInterrupted} that is waiting. */
   private readonly waits = new Set<(value: undefined) => void>()
 
@@ -44,6 +46,11 @@ export class StepStore {
   /** Whether the cluster counts the failures of steps. */
   get countsFailures(): boolean {
     return hasQueueRule(this.queue.client.revision, 'stepAttempts')
+  }
+
+  /** Whether a step that is sent now leaves another one unfinished. Commands omit the field otherwise. */
+  get isParallel(): true | undefined {
+    return this.unsent.size > 0 || undefined
   }
 
   delayReportUntil(done: Promise<unknown>): void {
@@ -72,6 +79,7 @@ export class StepStore {
 
   onStarted(name: string, kind: StepKind): void {
     this.started.set(name, { kind, at: this.queue.client.monotonic() })
+    if (kind === 'step') this.unsent.add(name)
   }
 
   /** Waits until the steps are stored or the attempt is interrupted, and returns whether they are stored. */
@@ -88,6 +96,7 @@ export class StepStore {
   async save(steps: readonly Step[], effects?: CleanupEffects): Promise<boolean> {
     const { id, token } = this.owner
     const { name } = steps[0]!
+    for (const step of steps) this.unsent.delete(step.name)
     if (!this.countsFailures) return (await this.send(name, new SaveSteps({ id, token, steps }))) === true
 
     const counts = await this.send(name, this.recordOf(steps, [], effects))
@@ -147,7 +156,17 @@ export class StepStore {
       return { name, value, next, duration: tried(name).duration, kind: this.started.get(name)?.kind ?? 'step' }
     })
 
-    return new RecordSteps({ id, token, steps: ended, failed: failed.map(tried), seenCount, believesLast, ...effects })
+    const isParallel = steps.length > 0 ? this.isParallel : undefined
+    return new RecordSteps({
+      id,
+      token,
+      steps: ended,
+      failed: failed.map(tried),
+      seenCount,
+      believesLast,
+      isParallel,
+      ...effects,
+    })
   }
 
   /** Giving up on a quota would run the step again. Never rejects. */

@@ -205,10 +205,10 @@ export class Worker<T, R> implements JobWorker {
   private handleEvent(event: unknown): void {
     const job = given.match(event)?.value
     if (job !== undefined) {
-      const { reached, isOrdered, due = 0 } = job
+      const { reached, isOrdered, parallel, retried, due = 0 } = job
       const assignment = job.assignment && decodeField(assignmentField, job.assignment)
       const isReplayed = assignment !== undefined && assignment.steps.length > 0
-      return this.accept(job, isReplayed ? { ...assignment, reached, isOrdered } : assignment, due)
+      return this.accept(job, isReplayed ? { ...assignment, reached, isOrdered, parallel, retried } : assignment, due)
     }
 
     const { path } = this.queue.context

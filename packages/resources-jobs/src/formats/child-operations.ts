@@ -26,15 +26,18 @@ export interface Inheritance {
 }
 
 export interface InheritingBatch extends ChildBatch {
+  /** As for `RecordSteps`. */
+  readonly isParallel?: boolean | undefined
   /** For each of the inputs. */
   readonly inherits: readonly Inheritance[]
 }
 
 export const inheritingBatchInput: OpenInput<InheritingBatch> = openInput(
-  recordField<InheritingBatch>({
+  recordField<Omit<InheritingBatch, 'isParallel'>>({
     ...batchFields,
     inherits: listField(recordField<Inheritance>({ group: flagField, priority: flagField }), limits.jobs),
   }),
+  { isParallel: { field: flagField, rule: 'histories' } },
 )
 
 /** Like `AddChildren`, for children that can have their parent's group and priority. */

@@ -18,7 +18,7 @@ import { limits, nameField, shortOpaque } from './fields.ts'
 import { type Assignment, assignmentField, type JobSpec, specField, type Step } from './job-records.ts'
 import { type OpenInput, openInput, openResult, type Optional } from './open-records.ts'
 import { type NotedStep, notedStepsField, stepKindField, stepLimits } from './step-records.ts'
-import { answerField, attemptFields, type AttemptId, type ReportAnswer } from './worker-operations.ts'
+import { answerField, attemptFields, type AttemptId, type ReplayHints, type ReportAnswer } from './worker-operations.ts'
 
 /** Whether this is the final error of a step with attempts of its own, after which the handler has begun no other step yet. */
 export function isUnfollowed({ name, next }: Step): boolean {
@@ -55,6 +55,8 @@ export interface StepEffects {
   readonly withdrawn: string
   /** Milliseconds for which a failed step asks to wait, although something else ends this attempt. */
   readonly backoff: number
+  /** Whether the attempt has begun another step, and has yet to store it. */
+  readonly isParallel: boolean
 }
 
 /** What has become of some steps of an attempt. */
@@ -131,6 +133,7 @@ export const stepOutcomesInput: OpenInput<StepOutcomes> = openInput<FirstOutcome
   cleanup: { field: specField, rule: 'cleanups' },
   withdrawn: { field: nameField, rule: 'cleanups' },
   backoff: { field: rangeField(0, limits.duration), rule: 'stepAttempts' },
+  isParallel: { field: flagField, rule: 'histories' },
 })
 
 /** Like `SaveSteps`, and also counts failures. A repetition changes nothing. Returns undefined if the attempt has ended. */
@@ -157,10 +160,10 @@ interface FirstPage {
 }
 
 /**
- * An attempt's first page also has its assignment, without steps, and what `given` would call `reached` and `isOrdered`.
+ * An attempt's first page also has its assignment, without steps, and the hints that the steps' notes don't have.
  * Its `edition` rises whenever the job forgets steps.
  */
-export type StepPage = FirstPage & Optional<{ assignment: Assignment; reached: string; isOrdered: boolean; edition: number }>
+export type StepPage = FirstPage & Omit<ReplayHints, 'parallel'> & Optional<{ assignment: Assignment; edition: number }>
 
 export const stepPageInput: OpenInput<StepPageRequest> = openInput<Omit<StepPageRequest, 'edition'>, { edition: number }>(
   recordField<Omit<StepPageRequest, 'edition'>>({ ...attemptFields, from: countField }),
@@ -176,6 +179,7 @@ export const ReadSteps: QueryType<StepPageRequest, StepPage | undefined> = defin
       reached: nameField,
       isOrdered: flagField,
       edition: countField,
+      retried: listField(nameField, stepLimits.count),
     }),
   ),
   { since: 4 },

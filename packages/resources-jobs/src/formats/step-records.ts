@@ -1,4 +1,4 @@
-import { choiceField, countField, type FieldCodec, listField, recordField } from '@copycat/kit'
+import { choiceField, countField, type FieldCodec, flagField, listField, recordField } from '@copycat/kit'
 import { hasQueueRule } from '../revisions.ts'
 import type { StepKind } from '../workflow-types.ts'
 import { limits, unlimited } from './fields.ts'
@@ -35,6 +35,8 @@ export interface StepNote {
   readonly endedAt: number
   /** 0 for the wait in which its job was cancelled. */
   readonly attempts: number
+  /** Whether another step may have been unfinished when it was stored. It then doesn't show that the job has passed that one. */
+  readonly isParallel: boolean
 }
 
 export const stepNoteField: FieldCodec<StepNote> = recordField<StepNote>({
@@ -42,6 +44,7 @@ export const stepNoteField: FieldCodec<StepNote> = recordField<StepNote>({
   startedAt: countField,
   endedAt: countField,
   attempts: countField,
+  isParallel: flagField,
 })
 
 /** A step has no note if a release before 0.14.0 has stored it. */

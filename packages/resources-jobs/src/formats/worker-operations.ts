@@ -20,7 +20,7 @@ import type { JobState } from '../job-types.ts'
 import { smallResultBytes } from './family-records.ts'
 import { limits, maxWorkerNames, nameField, readAtMost, readText, shortOpaque, unlimited } from './fields.ts'
 import { type Assignment, assignmentField, jobStates, type Step, stepsField, stopField, type StopReason } from './job-records.ts'
-import { type OpenInput, openInput } from './open-records.ts'
+import { type OpenInput, openInput, type Optional } from './open-records.ts'
 
 /** Identifies an attempt. */
 export interface AttemptId {
@@ -37,14 +37,24 @@ export interface WorkerName {
   readonly number: number
 }
 
+/** What a replay needs to know besides an assignment, whose codec can't change. */
+export type ReplayHints = Optional<{
+  /** The wait at which the job stands, and which it has yet to store. */
+  reached: string
+  /** Asks for a replay in the order of the stored steps. */
+  isOrdered: boolean
+  /** The positions of the steps whose notes say `isParallel`. */
+  parallel: readonly number[]
+  /** Some steps that have failed and aren't stored. The job stands at each of them. */
+  retried: readonly string[]
+}>
+
 /**
  * Event that gives a worker an attempt. For a large job `assignment` is omitted, and the worker sends {@link ReadAssignment}.
- * `due` is the time of day for which the job has waited, if any. `reached` names the wait at which the job stands, and
- * `isOrdered` asks for a replay in the order of the stored steps.
+ * `due` is the time of day for which the job has waited, if any.
  */
-export const given: EventType<
-  AttemptId & { request: number; assignment?: Uint8Array; due?: number; reached?: string; isOrdered?: boolean }
-> = new EventType('given')
+export const given: EventType<AttemptId & ReplayHints & { request: number; assignment?: Uint8Array; due?: number }> =
+  new EventType('given')
 /** The handler of an attempt should stop. */
 export const stopped: EventType<{ request: number; token: number; stop: StopReason }> = new EventType('stopped')
 /** Event: the queue has ended an attempt without a report, because `lockDuration` is over. `state` is the job's new state. */

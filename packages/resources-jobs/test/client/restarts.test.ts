@@ -289,6 +289,85 @@ describe('a step that a deploy adds to a loop', () => {
     expect({ state: (await job()).state, bills }).toEqual({ state: 'completed', bills: 2 })
   })
 
+  const branches: [string, (job: Job<string>) => Promise<unknown>][] = [
+    ['a step', (job) => job.step('model', ignore)],
+    ['a step after I/O', (job) => settled().then(() => job.step('model', ignore))],
+    ['a clean-up', (job) => job.addCleanup('undo', { data: '' })],
+    ['children', (job) => job.addChildren('children', [{ data: 'child' }])],
+  ]
+
+  describe.each(branches)('beside a branch that has stored %s', (_, branch) => {
+    it.each([
+      ['fails', 0],
+      ['fails', 20],
+      ['snoozes', 0],
+    ])('does its work in the retry if it %s after %i other steps', async (end, count) => {
+      let bills = 0
+      const { job } = await startWorkflow(async (job) => {
+        for (let number = 0; number < count; number++) await job.step(`step ${number}`, ignore)
+
+        const bill = async () => {
+          if (job.isReplaying || ++bills > 1) return
+          await other
+          if (end === 'snoozes') job.snooze(0)
+          throw new Error('busy')
+        }
+        const { promise: other, resolve } = Promise.withResolvers()
+        await Promise.all([job.step('bill', bill), branch(job).then(resolve)])
+      })
+
+      await job()
+      expect({ state: (await job()).state, bills }).toEqual({ state: 'completed', bills: 2 })
+    })
+  })
+
+  it.each([0, 20])('does its work in the retry if I/O had delayed it until after another branch (%i steps)', async (count) => {
+    let bills = 0
+    const { job } = await startWorkflow(async (job) => {
+      for (let number = 0; number < count; number++) await job.step(`step ${number}`, ignore)
+
+      const bill = () => job.step('bill', () => job.isReplaying || ++bills > 1 || Promise.reject(new Error('busy')))
+      const model = () => job.step('model', ignore)
+      await (bills === 0 ? model().then(bill) : Promise.all([bill(), settled().then(model)]))
+    })
+
+    await job()
+    expect({ state: (await job()).state, bills }).toEqual({ state: 'completed', bills: 2 })
+  })
+
+  it.each<[string, (job: Job<string>, turn: number) => Promise<unknown>]>([
+    ['run steps side by side', (job, turn) => Promise.all([job.step(`a ${turn}`, ignore), job.step(`b ${turn}`, ignore)])],
+    ['added children', (job, turn) => job.addChildren(`children ${turn}`, [{ data: 'child' }])],
+  ])('skips the turns that are over if these have %s', async (_, work) => {
+    const billed: number[] = []
+    let isEdited = false
+    const { job } = await startWorkflow(async (job) => {
+      for (let turn = 0; turn < 4; turn++) {
+        if (turn === 3 && !isEdited) {
+          isEdited = true
+          throw new Error('deploy')
+        }
+        if (isEdited) await job.step(`bill ${turn}`, () => job.isReplaying || billed.push(turn))
+        await work(job, turn)
+      }
+    })
+
+    await job()
+    expect({ state: (await job()).state, billed }).toEqual({ state: 'completed', billed: [3] })
+  })
+
+  it('is never skipped before revision 4, which cannot tell it from a retry', async () => {
+    const { queue } = await openShop(3)
+    let bills = 0
+    await queue.work(async (job) => {
+      const bill = () => job.isReplaying || ++bills > 1 || settled().then(() => Promise.reject(new Error('busy')))
+      await Promise.all([job.step('bill', bill), job.step('model', ignore)])
+    })
+    await queue.result((await queue.add('root', { backoff: { delay: 0 } })).id)
+
+    expect(bills).toBe(2)
+  })
+
   describe.each(pauses)('whose job is at a %s', (_, pause) => {
     it.each(guards)('skips the turns that are over, with isReplaying %s', async (_, guard) => {
       const billed: number[] = []

@@ -17,7 +17,7 @@ const minIndexedSteps = 32
 
 /** Estimated bytes of memory for a step without the characters of its strings, and for a note. */
 const rowBytes = 136
-const noteBytes = 148
+const noteBytes = 156
 
 /** What the table needs to know of a job. `stepBytes` is 0 if it has no steps. */
 type StepOwner = Pick<JobRecord, 'id' | 'stepBytes'>
@@ -83,6 +83,14 @@ export class StepTable {
   /** Whether replays keep the order of a job's steps. One that began before revision 4 may have acted on that of its calls. */
   isOrdered({ id, stepBytes }: StepOwner): boolean {
     return stepBytes !== 0 && this.notes.get(id, 0) !== undefined
+  }
+
+  /** The numbers of the steps whose notes say `isParallel`. */
+  parallelOf(job: StepOwner): number[] {
+    const numbers: number[] = []
+    for (let number = 0, count = this.countOf(job); number < count; number++)
+      if (this.notes.get(job.id, number)?.isParallel === true) numbers.push(number)
+    return numbers
   }
 
   lastOf(job: StepOwner): NotedStep | undefined {

@@ -11,6 +11,7 @@ import type { JobTransitions } from './job-transitions.ts'
 import { move } from './move.ts'
 import type { QueueState } from '../queue-state.ts'
 import type { HasTime } from '../tables.ts'
+import { replayHintsOf } from './replay-hints.ts'
 import { restarted } from './rewinds.ts'
 import type { WorkerRecord } from '../worker-table.ts'
 
@@ -106,15 +107,6 @@ export class Attempts {
     return job.stepBytes === 0 || this.state.jobs.steps.fits(job, noSteps, firstStepLimits)
   }
 
-  /** The wait at which a job stands, and which it has yet to store. */
-  reachedBy(job: JobRecord): string | undefined {
-    const { jobs, families, waits } = this.state
-    if (job.stepBytes === 0 || !this.state.has('histories')) return undefined
-
-    const names = [waits.get(job.id)?.step, families.of(job.id).lastWait?.step]
-    return names.find((name) => name !== undefined && jobs.steps.numberOf(job, name) === undefined)
-  }
-
   assignmentOf(job: JobRecord, timeOfDay: number, steps: readonly Step[] = this.state.jobs.steps.of(job)): Assignment {
     const { spared } = this.state.tallies.of(job.id)
     const spec = spared === 0 ? job.spec : { ...job.spec, maxAttempts: Math.min(job.spec.maxAttempts + spared, unlimited) }
@@ -160,10 +152,8 @@ export class Attempts {
       ? { request, id, token, assignment: encodeBorrowed(assignmentField, this.assignmentOf(job, timeOfDay)) }
       : { request, id, token }
     const { due } = waiting
-    const reached = this.reachedBy(job)
     const dated = due === 0 ? event : { ...event, due }
-    const placed = reached === undefined ? dated : { ...dated, reached }
-    const whole = this.state.jobs.steps.isOrdered(job) ? { ...placed, isOrdered: true } : placed
+    const whole = job.stepBytes === 0 ? dated : { ...dated, ...replayHintsOf(this.state, job, 'assignment' in event) }
     executor.context.sessions.get(worker.session)?.publish(given.of(whole))
   }
 

@@ -394,7 +394,7 @@ export class JobTransitions {
     const last = steps.lastOf(job)
     if (last === undefined || last.name === wakeUpStep.name || !steps.fits(job, [wakeUpStep])) return job
 
-    const note = { kind: 'sleep', startedAt: timeOfDay, endedAt: timeOfDay, attempts: 1 } as const
+    const note = { kind: 'sleep', startedAt: timeOfDay, endedAt: timeOfDay, attempts: 1, isParallel: false } as const
     return { ...job, stepBytes: steps.append(job, [this.state.has('histories') ? { ...wakeUpStep, note } : wakeUpStep]) }
   }
 

@@ -76,7 +76,7 @@ export function withUnfinishedWait(state: QueueState, job: JobRecord, timeOfDay:
   // A wait for children is registered anew whenever its job asks.
   const { lastWait } = families.of(job.id)
   const startedAt = lastWait?.step === wait.step && lastWait.since !== 0 ? lastWait.since : wait.since
-  const note = { kind: wait.kind, startedAt, endedAt: Math.max(startedAt, timeOfDay), attempts: 0 }
+  const note = { kind: wait.kind, startedAt, endedAt: Math.max(startedAt, timeOfDay), attempts: 0, isParallel: false }
   const steps = [{ name: wait.step, value: '', next: '', note }]
   if (jobs.steps.numberOf(job, wait.step) !== undefined || !jobs.steps.fits(job, steps)) return job
 

@@ -8,6 +8,7 @@ import { IsActive, ReadAssignment, ReadAttempts } from '../../formats/worker-ope
 import type { JobState } from '../../job-types.ts'
 import type { Attempts } from '../life-cycle/attempts.ts'
 import { longestWaiting } from './backlog.ts'
+import { replayHintsOf } from '../life-cycle/replay-hints.ts'
 import type { QueueState } from '../queue-state.ts'
 
 /** Registers the queries of workers, and of callers that wait for a result. */
@@ -36,7 +37,7 @@ export function registerQueries(state: QueueState, attempts: Attempts): void {
     if (token === 0 || (from > 0 && known === undefined)) return page
 
     const assignment = attempts.assignmentOf(job, timeOfDay, noSteps)
-    return { ...page, assignment, reached: attempts.reachedBy(job), isOrdered: jobs.steps.isOrdered(job), edition }
+    return { ...page, assignment, ...replayHintsOf(state, job, false), edition }
   })
   executor.register(ReadAttempts, ({ operation, session }) => {
     const worker = workers.find(operation.input)

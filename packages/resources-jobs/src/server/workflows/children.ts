@@ -33,7 +33,9 @@ export class Children {
     if (parent === undefined) return false
     if (jobs.steps.find(parent, batch.step) !== undefined) return true
 
-    const note = { kind: 'addChildren', startedAt: logEntry.timeOfDay, endedAt: logEntry.timeOfDay, attempts: 1 } as const
+    const { timeOfDay } = logEntry
+    const { isParallel = false } = batch
+    const note = { kind: 'addChildren', startedAt: timeOfDay, endedAt: timeOfDay, attempts: 1, isParallel } as const
     const steps = [{ name: batch.step, value: batch.value, next: '', note: this.state.has('histories') ? note : undefined }]
     jobs.steps.check(parent, steps)
     if (families.of(parent.id).total + batch.inputs.length + batch.following > workflowLimits.children)

@@ -147,7 +147,7 @@ export class Messages {
 
     // The job may have waited for a worker since the wait was over.
     const endedAt = Math.max(wait.since, end.message === undefined ? wait.deadline : (end.message.sentAt ?? timeOfDay))
-    const note = { kind: 'message', startedAt: wait.since, endedAt, attempts: 1 } as const
+    const note = { kind: 'message', startedAt: wait.since, endedAt, attempts: 1, isParallel: false } as const
     jobs.set(endWait(this.state, job, this.state.has('histories') ? { ...end, step: { ...end.step!, note } } : end))
     return { status: 'done', body: end.step!.value, traceContext: end.message?.traceContext }
   }

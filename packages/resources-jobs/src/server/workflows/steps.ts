@@ -32,11 +32,11 @@ export class Steps {
   /** Implements `RecordSteps`. @throws {TooLargeError} */
   record(outcomes: StepOutcomes, { timeOfDay }: DatedPosition): AttemptCounts | undefined {
     const { jobs, tallies } = this.state
-    const { id, token, failed, culprit, cleanup, withdrawn, backoff } = outcomes
+    const { id, token, failed, culprit, cleanup, withdrawn, backoff, isParallel = false } = outcomes
     const active = this.state.activeJob(outcomes)
     if (active === undefined) return undefined
 
-    const steps = outcomes.steps.map((step) => this.noted(active, step, timeOfDay))
+    const steps = outcomes.steps.map((step) => this.noted(active, step, timeOfDay, isParallel))
     if (cleanup !== undefined && steps[0] !== undefined) checkRoomForCleanup(this.state, active, steps[0].name)
 
     const stored = this.store(active, steps, stepLimits)
@@ -59,7 +59,12 @@ export class Steps {
     return { attempt: job.attempts, maxAttempts: job.spec.maxAttempts, spared: tallies.of(id).spared, failures }
   }
 
-  private noted(job: JobRecord, { name, value, next, kind, duration }: EndedStep, timeOfDay: number): NotedStep {
+  private noted(
+    job: JobRecord,
+    { name, value, next, kind, duration }: EndedStep,
+    timeOfDay: number,
+    isParallel: boolean,
+  ): NotedStep {
     const { families, tallies } = this.state
     const failed = tallies.failedStep(job.id, name)
     const wait = kind === 'children' ? families.of(job.id).lastWait : undefined
@@ -68,7 +73,7 @@ export class Steps {
 
     // The last failure of a step with attempts of its own is counted before it is stored.
     const attempts = (failed?.failures ?? 0) + Number(failed?.token !== job.token)
-    return { name, value, next, note: { kind, startedAt, endedAt: timeOfDay, attempts } }
+    return { name, value, next, note: { kind, startedAt, endedAt: timeOfDay, attempts, isParallel } }
   }
 
   /** @returns those of the steps that are new, because the command may be repeated in a new session. */
