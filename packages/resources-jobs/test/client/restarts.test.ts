@@ -321,6 +321,20 @@ describe('a step that a deploy adds to a loop', () => {
     })
   })
 
+  it('does its work when its job is retried after it has used up its attempts beside a slower step', async () => {
+    let bills = 0
+    const { queue, id, job } = await startWorkflow(async (job) => {
+      const bill = () => job.isReplaying || ++bills > 1 || Promise.reject(new Error('busy'))
+      const billing = job.step('bill', bill, { attempts: 1 })
+      await Promise.all([billing, job.step('model', () => billing.catch(ignore))])
+    })
+    expect(await job()).toMatchObject({ state: 'failed', steps: [{ name: 'bill' }, { name: 'model' }] })
+
+    await queue.retry(id)
+
+    expect({ state: (await job()).state, bills }).toEqual({ state: 'completed', bills: 2 })
+  })
+
   it.each([0, 20])('does its work in the retry if I/O had delayed it until after another branch (%i steps)', async (count) => {
     let bills = 0
     const { job } = await startWorkflow(async (job) => {

@@ -19,7 +19,10 @@ export function withoutFailedSteps({ jobs, tallies }: QueueState, job: JobRecord
   const first = jobs.steps.of(job).findIndex(isUnfollowed)
   if (first === -1) return job
 
-  const kept = [...jobs.steps.from(job, first)].filter((step) => !isUnfollowed(step))
+  // These steps didn't follow the error, so they ran beside a step that is now unfinished again.
+  const kept = [...jobs.steps.from(job, first)]
+    .filter((step) => !isUnfollowed(step))
+    .map((step) => ({ ...step, note: step.note && { ...step.note, isParallel: true } }))
   return jobs.steps.withSteps(jobs.steps.withoutFrom(job, first), kept)
 }
 
