@@ -38,7 +38,7 @@ const introducedBy = {
   /** Groups can take turns. */
   fairGroups: 3,
 
-  // Revision 4 comes with 0.14.0.
+  // Revision 4 came with 0.14.0.
   /** Settings, and the queries that show a queue, are records that can gain fields. */
   openRecords: 4,
   /** The count of attempts restarts once the steps that have failed are stored, and a step can have attempts of its own. */

@@ -34,7 +34,7 @@ const introducedBy = {
   /** A query of a definition can leave out the commands that earlier queries of its transaction have carried. */
   chainedQueries: 3,
 
-  // Revision 4 comes with 0.14.0.
+  // Revision 4 came with 0.14.0.
   /** A definition's timer that has fired remembers when it was due, and tells the resources to which it writes. */
   datedTimers: 4,
 } as const

@@ -66,7 +66,7 @@ spec:
       containers:
         - name: copycat
           # Built with the Dockerfile of the service template.
-          image: copycat:0.13.0
+          image: copycat:0.14.0
           command: [copycat]
           args: [server, --config, /etc/copycat/copycat.json, --probe-port, '8080', --metrics-port, '9464']
           env:

@@ -1,2 +1,2 @@
 /** The version of this package. `pnpm run version` updates it: bundled code cannot read its `package.json`. */
-export const copycatVersion = '0.13.0'
+export const copycatVersion = '0.14.0'

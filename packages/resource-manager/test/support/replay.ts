@@ -63,7 +63,12 @@ export function describeReplay(
 }
 
 /** The revision of Copycat itself in each release that has a file in `golden/operations`. */
-const releasedRevisions: Readonly<Record<string, number>> = { '0.11.3.json': 1, '0.12.0.json': 2, '0.13.0.json': 3 }
+const releasedRevisions: Readonly<Record<string, number>> = {
+  '0.11.3.json': 1,
+  '0.12.0.json': 2,
+  '0.13.0.json': 3,
+  '0.14.0.json': 4,
+}
 
 /** The revision of each resource type in a release, and the names of its operations. */
 type ReleasedOperations = Record<string, { readonly revision: number; readonly operations: string[] }>
